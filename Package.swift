@@ -96,7 +96,7 @@ let package = Package(
         module("Replication", ["Primitives", "RecordBatch"]),
         module("Groups", ["Primitives"]),
         module("Transactions", ["Primitives"]),
-        module("SchemaRegistry", ["Primitives"]),
+        module("SchemaRegistry", ["Primitives", hashTrees] + crypto),
 
         // Mechanisms.
         module("Transport", ["Primitives", "ClusterSecurity", "WireProtocol", "COpenSSL"] + nio),
@@ -116,7 +116,7 @@ let package = Package(
             [
                 "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Replication",
                 "ClusterSecurity", "Coordinator", "Groups", "Transactions", "Governance", "Transport", "TokenCheck",
-                "Telemetry", "ControllerNode",
+                "Telemetry", "ControllerNode", "SchemaRegistry",
             ] + collections),
 
         // Clients.
@@ -126,6 +126,7 @@ let package = Package(
             ["Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "Transport"]
                 + collections,
             exclude: ["MyelinClient.docc"]),
+        module("RegistryClient", ["Primitives", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient"]),
 
         // The portal.
         module(

@@ -30,6 +30,8 @@ package struct BrokerIdentity: Sendable {
     let rates = RateTable()
     /// What clients told of themselves; one board for all shards.
     let clientMetrics = ClientMetricsBoard()
+    /// The schema registry of this process, once it has started.
+    let registry = SchemaRegistrySlot()
 
     package init(
         id: NodeID, clusterID: String, incarnation: IncarnationID, rack: String?, shardCount: Int,

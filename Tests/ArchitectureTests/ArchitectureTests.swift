@@ -34,12 +34,13 @@ private let allowed: [String: Set<String>] = [
     ],
     "BrokerNode": [
         "Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Replication",
-        "Coordinator", "TokenCheck",
+        "Coordinator", "TokenCheck", "SchemaRegistry",
         "Groups", "Transactions", "Governance", "Transport", "Telemetry", "ControllerNode", "Logging",
         "FoundationEssentials", "Dispatch", "Glibc",
     ],
     "AdminClient": ["Primitives", "ClusterSecurity", "WireProtocol", "Transport"],
     "MyelinClient": ["Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "Transport"],
+    "RegistryClient": ["Primitives", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient"],
     "Tables": [
         "Primitives", "RecordBatch", "WireProtocol", "AdminClient", "MyelinClient", "GRDB", "FoundationEssentials",
     ],

@@ -18,6 +18,7 @@ extension AdminService {
         registerConfigs(in: &methods)
         registerTransactionAdministration(in: &methods)
         registerAccess(in: &methods)
+        methods.on(Admin.registry, .nothing) { [self] in try await registry($0, from: $1.client) }
         service = methods.service
         service.raw(Admin.authenticate) { [shards] call in shards[call.loop.index].authenticate(call) }
         service.raw(Clients.session) { [shards] call in

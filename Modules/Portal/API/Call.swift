@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
+internal import Transport
 
 /// One request to the API.
 struct Call: Sendable {

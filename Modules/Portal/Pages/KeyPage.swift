@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Governance
+internal import Transport
 
 /// What is shown once: the key of an application, and programs that use it.
 private struct KeyView: Sendable {

@@ -4,6 +4,7 @@ internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import Transport
 
 /// Somebody who has signed in, and what the browser asked.
 struct Visit: Sendable {

@@ -2,6 +2,7 @@
 
 internal import Governance
 internal import Primitives
+internal import Transport
 
 private struct TopicPage: Sendable {
     struct Fact: Sendable {

@@ -24,7 +24,7 @@ public struct JSONSchema: Schema {
     public var canonicalText: String { document.text }
 
     /// The text with the members of all objects in order.
-    public var normalizedText: String { document.sorted.text }
+    public var normalizedText: String { document.withSortedMembers.text }
 
     /// Whether this schema takes all values that `writer` takes, by the rules of Confluent's registry.
     ///
@@ -39,20 +39,6 @@ public struct JSONSchema: Schema {
     public func validate(_ value: JSONValue) -> [SchemaError] {
         var validation = JSONSchemaValidation(self)
         return validation.run(value)
-    }
-}
-
-extension JSONValue {
-    /// With the members of all objects in the order of their names' UTF-16 units, as Java sorts.
-    fileprivate var sorted: JSONValue {
-        switch self {
-        case .null, .boolean, .number, .string: self
-        case .array(let elements): .array(elements.map(\.sorted))
-        case .object(let members):
-            .object(
-                members.map { JSONMember($0.name, $0.value.sorted) }
-                    .sorted { $0.name.utf16.lexicographicallyPrecedes($1.name.utf16) })
-        }
     }
 }
 

@@ -20,14 +20,14 @@ public enum CompatibilityLevel: String, CaseIterable, Sendable {
         }
     }
 
-    private var readsEarlier: Bool {
+    var readsEarlier: Bool {
         switch self {
         case .backward, .backwardTransitive, .full, .fullTransitive: true
         case .none, .forward, .forwardTransitive: false
         }
     }
 
-    private var isReadByEarlier: Bool {
+    var isReadByEarlier: Bool {
         switch self {
         case .forward, .forwardTransitive, .full, .fullTransitive: true
         case .none, .backward, .backwardTransitive: false

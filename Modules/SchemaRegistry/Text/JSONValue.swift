@@ -33,7 +33,7 @@ public enum JSONValue: Sendable {
     }
 
     /// The text of a string; nil for all else.
-    var stringValue: String? {
+    package var stringValue: String? {
         guard case .string(let text) = self else { return nil }
         return text
     }

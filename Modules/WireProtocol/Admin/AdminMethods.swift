@@ -86,6 +86,9 @@ public enum Admin {
     /// Served before the caller has proved who it is.
     public static let authenticate = UnaryMethod<AuthenticateRequest, AuthenticateResponse>(0x0178, "Authenticate")
 
+    /// The REST API of the schema registry, which checks access and audits changes itself.
+    public static let registry = UnaryMethod<RegistryRequest, RegistryResponse>(0x0180, "Registry")
+
     /// Every method above, ascending by id.
     public static let catalogue: [any DeclaredMethod] = [
         clusterInfo, health, doctor, metrics,
@@ -101,7 +104,7 @@ public enum Admin {
         quotaList, quotaAlter, policyList, policyAlter, policyTest,
         brokerState, offsetLookup,
         accessList, accessAlter, userList, userAlter,
-        roleAlter, authenticate,
+        roleAlter, authenticate, registry,
     ]
     public static let methods = catalogue.map(\.descriptor)
 }

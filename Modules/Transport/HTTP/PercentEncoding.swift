@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension [(String, String)] {
-    var formEncoded: String { map { "\($0.formEncoded)=\($1.formEncoded)" }.joined(separator: "&") }
+    package var formEncoded: String { map { "\($0.formEncoded)=\($1.formEncoded)" }.joined(separator: "&") }
 }
 
 extension String {
     /// With all but letters, digits and `-._~` as percent signs and digits.
-    var formEncoded: String {
+    package var formEncoded: String {
         utf8.map { byte in
             let character = Character(UnicodeScalar(byte))
             let isPlain = character.isASCII && (character.isLetter || character.isNumber || "-._~".contains(character))
@@ -15,7 +15,7 @@ extension String {
     }
 
     /// With each percent sign and its digits as the byte that they stand for; nil where the whole is no text then.
-    var percentDecoded: String? {
+    package var percentDecoded: String? {
         var bytes: [UInt8] = []
         var rest = utf8[...]
         while let byte = rest.popFirst() {

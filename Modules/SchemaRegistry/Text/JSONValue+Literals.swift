@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import SchemaRegistry
-
-// The API's document is written as it is read.
+// Literals let code write a document the way it reads as JSON.
 
 extension JSONValue: ExpressibleByStringLiteral {
     public init(stringLiteral text: String) { self = .string(text) }
@@ -23,11 +21,24 @@ extension JSONValue: ExpressibleByArrayLiteral {
 extension JSONValue: ExpressibleByDictionaryLiteral {
     public init(dictionaryLiteral members: (String, JSONValue)...) { self.init(members) }
 
-    init(_ members: some Sequence<(String, JSONValue)>) { self = .object(members.map { JSONMember($0, $1) }) }
+    package init(_ members: some Sequence<(String, JSONValue)>) { self = .object(members.map { JSONMember($0, $1) }) }
 
     /// With the members of `other` after its own; nothing is there twice.
-    func adding(_ other: JSONValue) -> JSONValue {
+    package func adding(_ other: JSONValue) -> JSONValue {
         guard case .object(let members) = self, case .object(let more) = other else { return self }
         return .object(members + more)
+    }
+}
+
+extension JSONValue {
+    package init(_ number: some BinaryInteger) { self = .number("\(number)") }
+
+    /// An object without the members that are nil, null, or empty arrays or objects.
+    package init(omittingEmpty members: KeyValuePairs<String, JSONValue?>) {
+        self = .object(
+            members.compactMap { name, value in
+                guard let value, value != .null, value != [], value != [:] else { return nil }
+                return JSONMember(name, value)
+            })
     }
 }

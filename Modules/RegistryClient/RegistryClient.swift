@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import AdminClient
+internal import Primitives
+public import SchemaRegistry
+public import Transport
+internal import WireProtocol
+
+/// Asks a schema registry by its REST API: a broker's over the RPC port, or any compatible one over HTTP.
+///
+/// Calls throw `RegistryRefusal` for the registry's own no, and whatever the connection throws otherwise.
+public struct RegistryClient: Sendable {
+    private typealias Send = @Sendable (Admin.RegistryRequest) async throws -> Admin.RegistryResponse
+
+    private let send: Send
+
+    /// Asks the brokers that `admin` asks, as the same user.
+    public init(_ admin: AdminClient) { send = { try await admin.registry($0) } }
+
+    /// - Parameter authorization: The value of the header of that name.
+    public init(_ location: HTTPLocation, authorization: String? = nil, tls: TLSContext? = nil) {
+        let base = location.description.hasSuffix("/") ? String(location.description.dropLast()) : "\(location)"
+        send = { request in
+            var client = HTTPClient(tls: tls)
+            (client.bodyByteCountMax, client.milliseconds) = (256 << 20, 30_000)
+            var headers = ["accept": "application/json", "content-type": "application/vnd.schemaregistry.v1+json"]
+            headers["authorization"] = authorization
+            guard let target = HTTPLocation(base + request.path + (request.query.isEmpty ? "" : "?\(request.query)"))
+            else { preconditionFailure("\(request.path) is not percent-encoded") }
+            let answer = try await client.send(request.method, target, headers: headers, body: request.body.array)
+            return .with { ($0.status, $0.body, $0.url) = (Int32(answer.status), SharedBytes(answer.body), base) }
+        }
+    }
+
+    /// Any request of the API.
+    ///
+    /// - Parameter path: Its segments, not encoded.
+    public func call(
+        _ method: String, _ path: [String], query: [(String, String)] = [], body: JSONValue? = nil
+    ) async throws -> JSONValue {
+        let answer = try await send(
+            .with {
+                ($0.method, $0.path) = (method, "/" + path.map(\.formEncoded).joined(separator: "/"))
+                ($0.query, $0.body) = (query.formEncoded, body.map { SharedBytes($0.text) } ?? .empty)
+            })
+        let json = answer.body.isEmpty ? .null : try? JSONValue(parsing: answer.body.array)
+        if let json, (200..<300).contains(answer.status) { return json }
+        let fields = json.flatMap { try? JSONFields($0) }
+        throw RegistryRefusal(
+            code: (try? fields?.integer("error_code")) ?? Int(answer.status),
+            (try? fields?.text("message")) ?? "\(answer.url) answered with status \(answer.status), not as a registry")
+    }
+
+    /// Where clients of other programs reach this registry.
+    public func url() async throws -> String { try await send(.with { ($0.method, $0.path) = ("GET", "/") }).url }
+}

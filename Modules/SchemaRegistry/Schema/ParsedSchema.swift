@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A valid schema of any format.
+public enum ParsedSchema: Sendable {
+    case avro(AvroSchema)
+    case json(JSONSchema)
+    case protobuf(ProtobufSchema)
+
+    public init(
+        _ format: SchemaFormat, _ source: SchemaSource, limits: SchemaLimits = SchemaLimits()
+    ) throws(SchemaError) {
+        self =
+            switch format {
+            case .avro: .avro(try AvroSchema(source, limits: limits))
+            case .json: .json(try JSONSchema(source, limits: limits))
+            case .protobuf: .protobuf(try ProtobufSchema(source, limits: limits))
+            }
+    }
+
+    public var format: SchemaFormat {
+        switch self {
+        case .avro: .avro
+        case .json: .json
+        case .protobuf: .protobuf
+        }
+    }
+
+    private var schema: any Schema {
+        switch self {
+        case .avro(let schema): schema
+        case .json(let schema): schema
+        case .protobuf(let schema): schema
+        }
+    }
+
+    public var canonicalText: String { schema.canonicalText }
+    public var normalizedText: String { schema.normalizedText }
+
+    /// Why data written by `writer` cannot always be read by this schema; empty when it can.
+    public func incompatibilities(readingDataOf writer: ParsedSchema) -> [Incompatibility] {
+        switch (self, writer) {
+        case (.avro(let reader), .avro(let writer)): reader.incompatibilities(readingDataOf: writer)
+        case (.json(let reader), .json(let writer)): reader.incompatibilities(readingDataOf: writer)
+        case (.protobuf(let reader), .protobuf(let writer)): reader.incompatibilities(readingDataOf: writer)
+        default:
+            [
+                Incompatibility(
+                    kind: "SCHEMA_TYPE_CHANGED", path: "",
+                    message: "A schema in \(format.rawValue) cannot read data written in \(writer.format.rawValue).")
+            ]
+        }
+    }
+}
+
+extension CompatibilityLevel {
+    /// Why `schema` may not follow one earlier version; empty when it may.
+    public func incompatibilities(of schema: ParsedSchema, after version: ParsedSchema) -> [Incompatibility] {
+        (readsEarlier ? schema.incompatibilities(readingDataOf: version) : [])
+            + (isReadByEarlier ? version.incompatibilities(readingDataOf: schema) : [])
+    }
+}

@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HashTreeCollections
+public import Primitives
+
+/// All that the registry knows: what replaying `_schemas` gives. Made of persistent trees, so a copy is a snapshot.
+public struct RegistryImage: Sendable {
+    private struct QualifiedID: Hashable {
+        let context: ContextName
+        let id: SchemaID
+    }
+
+    /// The offset in `_schemas` up to which records are replayed. Its owner moves it.
+    public var position = Offset.zero
+
+    /// By number, soft-deleted ones included; never empty. The other three trees of versions are indexes of this one.
+    private var versionsBySubject: TreeDictionary<SubjectName, [SchemaVersion]> = [:]
+    private var versionsByID: TreeDictionary<QualifiedID, [SchemaVersion]> = [:]
+    private var versionsByGUID: TreeDictionary<SchemaGUID, [SchemaVersion]> = [:]
+    private var referrersByKey: TreeDictionary<VersionKey, [SchemaVersion]> = [:]
+    private var configs: TreeDictionary<SubjectName, SubjectConfig> = [:]
+    private var modes: TreeDictionary<SubjectName, SubjectMode> = [:]
+    private var lastIDs: TreeDictionary<ContextName, SchemaID> = [:]
+    private var namedContexts: TreeSet<ContextName> = []
+
+    public init() {}
+
+    // MARK: Replaying
+
+    /// The only place that changes the image.
+    public mutating func replay(_ record: RegistryRecord) {
+        switch record {
+        case .version(let version):
+            // One id never gets a second schema, whatever was written to the topic.
+            let known = versions(withID: version.id, in: version.subject.context).first
+            if known.map({ $0.definition.text == version.definition.text }) ?? true { put(version) }
+        case .versionRemoved(let key): remove(key)
+        case .subjectDeleted(let subject, let number):
+            for version in versions(of: subject) where version.number <= number { put(version.deleted) }
+        case .subjectCleared(let scope):
+            for version in allVersions(within: scope) where version.isDeleted { remove(version.key) }
+        case .config(let subject, let config): configs[subject] = config
+        case .mode(let subject, let mode): modes[subject] = mode
+        case .context(let context, exists: true): if context != .default { namedContexts.insert(context) }
+        case .context(let context, exists: false): namedContexts.remove(context)
+        case .lastID(let context, let id): lastIDs[context] = max(id, lastID(in: context))
+        }
+    }
+
+    private mutating func put(_ version: SchemaVersion) {
+        remove(version.key)
+        let context = version.subject.context
+        versionsBySubject.updateValue(forKey: version.subject, default: []) {
+            $0.insert(version, at: $0.firstIndex(notBelow: version.number))
+        }
+        versionsByID[QualifiedID(context: context, id: version.id), default: []].append(version)
+        versionsByGUID[version.guid, default: []].append(version)
+        for key in Set(version.referencedKeys) { referrersByKey[key, default: []].append(version) }
+        replay(.lastID(context, version.id))
+        replay(.context(context, exists: true))
+    }
+
+    private mutating func remove(_ key: VersionKey) {
+        guard let version = version(key, includingDeleted: true) else { return }
+        versionsBySubject.remove(version, under: key.subject)
+        versionsByID.remove(version, under: QualifiedID(context: key.subject.context, id: version.id))
+        versionsByGUID.remove(version, under: version.guid)
+        for referenced in version.referencedKeys { referrersByKey.remove(version, under: referenced) }
+    }
+
+    // MARK: Subjects and versions
+
+    /// In no order; those whose versions are all soft-deleted too.
+    public var subjects: some Collection<SubjectName> { versionsBySubject.keys }
+
+    /// How many ids are in use, over all contexts.
+    public var schemaCount: Int { versionsByID.count }
+
+    /// Sorted; the default context is first.
+    public var contexts: [ContextName] { [.default] + namedContexts.sorted() }
+
+    /// From the oldest to the latest.
+    public func versions(of subject: SubjectName, includingDeleted: Bool = false) -> [SchemaVersion] {
+        let all = versionsBySubject[subject] ?? []
+        return includingDeleted ? all : all.filter { !$0.isDeleted }
+    }
+
+    /// The versions of one subject, or of all subjects of a context, soft-deleted ones included.
+    func allVersions(within scope: SubjectName) -> [SchemaVersion] {
+        subjects.filter(scope.covers).sorted().flatMap { versions(of: $0, includingDeleted: true) }
+    }
+
+    /// - Parameter key: Its number may be `SchemaVersion.latest`.
+    public func version(_ key: VersionKey, includingDeleted: Bool = false) -> SchemaVersion? {
+        guard let all = versionsBySubject[key.subject] else { return nil }
+        guard key.number != SchemaVersion.latest else { return all.last { includingDeleted || !$0.isDeleted } }
+        let found = all[all.firstIndex(notBelow: key.number)...].first
+        return found.flatMap { $0.number == key.number && (includingDeleted || !$0.isDeleted) ? $0 : nil }
+    }
+
+    /// Every version that uses an id, soft-deleted ones included; empty for an id that is not in use.
+    public func versions(withID id: SchemaID, in context: ContextName) -> [SchemaVersion] {
+        versionsByID[QualifiedID(context: context, id: id)] ?? []
+    }
+
+    /// The same for a guid, in all contexts.
+    public func versions(withGUID guid: SchemaGUID) -> [SchemaVersion] { versionsByGUID[guid] ?? [] }
+
+    /// The versions that refer to one directly, soft-deleted ones included.
+    public func referrers(of key: VersionKey) -> [SchemaVersion] { referrersByKey[key] ?? [] }
+
+    /// The highest id that a context has ever given; 0 before the first.
+    public func lastID(in context: ContextName) -> SchemaID { lastIDs[context] ?? SchemaID(0) }
+
+    // MARK: Configs and modes
+
+    /// What is set for exactly this subject or context.
+    public func ownConfig(of subject: SubjectName) -> SubjectConfig? { configs[subject] }
+    public func ownMode(of subject: SubjectName) -> SubjectMode? { modes[subject] }
+
+    /// The subjects and contexts that have a mode of their own, in no order.
+    var subjectsWithMode: some Collection<SubjectName> { modes.keys }
+
+    /// What holds for a subject: its own config, then its context's, then the global context's. It always has a level.
+    public func config(of subject: SubjectName) -> SubjectConfig {
+        let wider = [subject.context.scope, ContextName.global.scope].compactMap { configs[$0] } + [.initial]
+        return wider.reduce(configs[subject] ?? SubjectConfig()) { $0.inheriting(from: $1) }
+    }
+
+    /// The same for the mode.
+    public func mode(of subject: SubjectName) -> SubjectMode {
+        let scopes = [subject, subject.context.scope, ContextName.global.scope].compactMap { modes[$0] }
+        return scopes.contains(.readOnlyOverride) ? .readOnlyOverride : scopes.first ?? .readWrite
+    }
+
+    /// The subject that an alias stands for; any other subject stands for itself.
+    public func resolvingAlias(_ subject: SubjectName) -> SubjectName {
+        guard let alias = configs[subject]?.alias, !alias.isEmpty else { return subject }
+        return SubjectName(alias, in: subject.context)
+    }
+}
+
+extension SubjectName {
+    /// Whether this is `subject` itself, its context, or the global context.
+    func covers(_ subject: SubjectName) -> Bool {
+        self == subject || isContext && (context == subject.context || context == .global)
+    }
+}
+
+extension [SchemaVersion] {
+    /// Bisects versions that are sorted by number.
+    fileprivate func firstIndex(notBelow number: Int32) -> Int {
+        var (low, high) = (0, count)
+        while low < high {
+            let middle = (low + high) / 2
+            if self[middle].number < number { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+}
+
+extension TreeDictionary where Value == [SchemaVersion] {
+    fileprivate mutating func remove(_ version: SchemaVersion, under key: Key) {
+        updateValue(forKey: key) { versions in
+            versions?.removeAll { $0 === version }
+            if versions?.isEmpty == true { versions = nil }
+        }
+    }
+}

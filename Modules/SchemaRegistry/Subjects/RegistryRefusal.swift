@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// A lawful no of the registry, with the error code and the sentence of Confluent's REST API.
+///
+/// The only home of those numbers. Clients get codes from other registries too, so this is no closed enumeration.
+public struct RegistryRefusal: Error, Hashable, Sendable, CustomStringConvertible {
+    /// An HTTP status, or one followed by two digits.
+    public var code: Int
+    public var message: String
+
+    public init(code: Int, _ message: String) {
+        self.code = code
+        self.message = message
+    }
+
+    public var status: Int { code >= 10_000 ? code / 100 : code }
+    public var description: String { message }
+}
+
+extension RegistryRefusal {
+    public static let subjectNotFoundCode = 40401
+    public static let incompatibleCode = 40901
+
+    public static func subjectNotFound(_ subject: SubjectName) -> Self {
+        Self(code: subjectNotFoundCode, "Subject '\(subject)' not found.")
+    }
+
+    public static func versionNotFound(_ number: Int32) -> Self { Self(code: 40402, "Version \(number) not found.") }
+
+    /// - Parameter name: The id or guid that was asked for.
+    public static func schemaNotFound(_ name: String? = nil) -> Self {
+        Self(code: 40403, name.map { "Schema \($0) not found" } ?? "Schema not found")
+    }
+
+    static func softDeleted(_ subject: SubjectName) -> Self {
+        Self(code: 40404, "Subject '\(subject)' was soft deleted. Set permanent=true to delete permanently")
+    }
+
+    static func notSoftDeleted(_ subject: SubjectName) -> Self {
+        Self(code: 40405, "Subject '\(subject)' was not deleted first before being permanently deleted")
+    }
+
+    static func softDeleted(_ key: VersionKey) -> Self {
+        Self(
+            code: 40406,
+            "Subject '\(key.subject)' Version \(key.number) was soft deleted. Set permanent=true to delete permanently")
+    }
+
+    static func notSoftDeleted(_ key: VersionKey) -> Self {
+        Self(
+            code: 40407,
+            "Subject '\(key.subject)' Version \(key.number) was not deleted first before being permanently deleted")
+    }
+
+    public static func configNotSet(_ subject: SubjectName) -> Self {
+        Self(code: 40408, "Subject '\(subject)' does not have subject-level compatibility configured")
+    }
+
+    public static func modeNotSet(_ subject: SubjectName) -> Self {
+        Self(code: 40409, "Subject '\(subject)' does not have subject-level mode configured")
+    }
+
+    static func incompatible(_ subject: SubjectName, _ details: [String]) -> Self {
+        Self(
+            code: incompatibleCode,
+            "Schema being registered is incompatible with an earlier schema for subject \"\(subject)\", details: ["
+                + details.joined(separator: ", ") + "]")
+    }
+
+    public static func invalidSchema(_ reason: some CustomStringConvertible) -> Self {
+        Self(code: 42201, "Invalid schema: \(reason)")
+    }
+
+    public static func invalidVersion(_ text: String) -> Self {
+        Self(
+            code: 42202,
+            "The specified version '\(text)' is not a valid version id. Allowed values are between [1, 2^31-1] and "
+                + "the string \"latest\"")
+    }
+
+    public static let invalidLevel = Self(
+        code: 42203,
+        "Invalid compatibility level. Valid values are none, backward, forward, full, backward_transitive, "
+            + "forward_transitive, and full_transitive")
+
+    public static let invalidMode = Self(
+        code: 42204, "Invalid mode. Valid values are READWRITE, READONLY, READONLY_OVERRIDE and IMPORT.")
+
+    static func notPermitted(_ reason: String) -> Self { Self(code: 42205, reason) }
+
+    static func referenced(_ key: VersionKey, by referrer: SchemaVersion) -> Self {
+        Self(
+            code: 42206,
+            "One or more references exist to the schema {subject=\(key.subject),version=\(key.number)}, for example "
+                + "from the schema with id \(referrer.id).")
+    }
+
+    static func invalidSubject(_ subject: SubjectName) -> Self {
+        Self(code: 42208, "The specified subject '\(subject.rawValue.prefix(300))' is not a valid subject name.")
+    }
+
+    public static func tooLarge(_ reason: String) -> Self { Self(code: 42209, "The schema is too large: \(reason)") }
+
+    public static func invalidRuleSet(_ reason: SchemaError) -> Self {
+        Self(code: 42210, "Invalid rule set: \(reason)")
+    }
+
+    static func contextNotEmpty(_ context: ContextName) -> Self {
+        Self(code: 42211, "The specified context '\(context)' is not empty.")
+    }
+
+    public static func storeFailed(_ reason: String) -> Self { Self(code: 50001, reason) }
+    public static func timedOut(_ reason: String) -> Self { Self(code: 50002, reason) }
+}
