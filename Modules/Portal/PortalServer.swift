@@ -14,10 +14,10 @@ public struct PortalServer: Sendable {
     private let environments: [ClusterEnvironment]
     private let work: Task<Void, Never>
 
-    /// Where it listens; the real port when 0 was asked for.
+    /// The listening address, with the assigned port if the settings asked for port 0.
     public var address: NetworkAddress { listener.address }
 
-    /// Returns when the portal answers. Its cluster may still be starting: what needs it waits then.
+    /// Returns once the portal listens. Its cluster may still be starting; requests that need the cluster wait for it.
     public static func start(_ settings: PortalSettings, logger: Logger) async throws -> PortalServer {
         do {
             try FileManager.default.createDirectory(atPath: settings.dataDirectory, withIntermediateDirectories: true)

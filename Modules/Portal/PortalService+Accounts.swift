@@ -43,7 +43,7 @@ extension PortalService {
         return account
     }
 
-    /// The account of somebody for whom an identity provider vouches; made at the first time.
+    /// The account of a user whom the identity provider authenticated. It is created at the first sign-in.
     func signIn(provedEmail email: String, name: String) async throws -> Account {
         let account = try await store.change { [admins] in
             try $0.signIn(provedEmail: email, name: name, admins: admins)
@@ -65,7 +65,7 @@ extension PortalService {
         return true
     }
 
-    /// All, by email; for the platform's administrators.
+    /// All accounts, sorted by email. Only platform administrators may ask.
     func accounts(from start: Int, atMost count: Int, for account: Account) async throws -> Page<Account> {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
         let found = try await store.read { try $0.page(Account.self, from: start, atMost: count + 1) }
@@ -96,7 +96,7 @@ extension PortalService {
         return "myelin_\(id)_\(secret)"
     }
 
-    /// A token's row and account; nil for one that does not hold.
+    /// A token's row and account; nil if the token is unknown, expired or meant for another use.
     func holder(of token: String, _ use: AccessToken.Use) async throws -> (token: AccessToken, account: Account)? {
         let parts = token.split(separator: "_", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 3, parts[0] == "myelin" else { return nil }

@@ -7,7 +7,7 @@ internal import WireProtocol
 // MARK: Topics that were made without the portal
 
 extension PortalService {
-    /// Gives such a topic its row when somebody asks for it; else the worker does, within half a minute.
+    /// Adds such a topic to the catalogue on first access. Otherwise the worker adds it within half a minute.
     func catalog(_ name: String, in environment: ClusterEnvironment) async throws {
         let known = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) }
         guard known == nil, !name.hasPrefix("_"), let topic = try? await environment.admin.describeTopic(name) else {
@@ -17,7 +17,7 @@ extension PortalService {
         try await store.change { try $0.catalogTopic(name, owner: owner, in: environment.name) }
     }
 
-    /// Says whose a topic is that the cluster has. For the platform's administrators.
+    /// Assigns an existing topic to a tenant. Only platform administrators may do this.
     func adoptTopic(
         _ name: String, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
@@ -28,7 +28,7 @@ extension PortalService {
         }
     }
 
-    /// What stands against a change of a topic.
+    /// The rules that an edit of a topic would break.
     func violations(
         of edit: TopicEdit, to name: String, in environment: String? = nil, by account: Account
     ) async throws -> [TopicViolation] {

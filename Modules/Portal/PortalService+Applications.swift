@@ -3,7 +3,7 @@
 internal import Governance
 
 extension PortalService {
-    /// Those of a tenant, in all environments; for its members.
+    /// The applications of a tenant in all environments. Only members of the tenant may ask.
     func applications(of tenant: String, for account: Account) async throws -> [ClientApplication] {
         try await store.read {
             try $0.tenant(tenant, for: account, as: .viewer)
@@ -11,14 +11,14 @@ extension PortalService {
         }
     }
 
-    /// Makes an application that can log in. Its password is in the answer and nowhere else.
+    /// Creates an application with a key. The portal returns the password once and does not store it.
     ///
     /// - Returns: the application, and what its client needs, by Kafka's names of the settings.
     func createApplication(
         _ name: String, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> (application: ClientApplication, clientConfig: [String: String]) {
         let environment = try self.environment(environment)
-        // Where nobody can log in, nothing is made.
+        // Fail before storing anything if the cluster has no SASL listener.
         _ = try await environment.clientEndpoint()
         let application = try await store.change {
             try $0.createApplication(name, of: tenant, in: environment.name, by: account)
@@ -26,7 +26,7 @@ extension PortalService {
         return (application, try await giveKey(to: try await provisioner.settled(application), in: environment))
     }
 
-    /// Gives an application a new password; the old one no longer opens anything.
+    /// Replaces the password of an application. The old password stops working.
     func rotateKey(
         of user: String, in environment: String? = nil, by account: Account
     ) async throws -> [String: String] {
@@ -44,7 +44,7 @@ extension PortalService {
         do {
             try await store.change { try $0.noteKey(of: application, isSet: true) }
         } catch let refusal as TenancyRefusal {
-            // It was deleted meanwhile, perhaps before it got the password.
+            // The application was deleted meanwhile, and the deletion may have run before the password was set.
             try await environment.takeKey(from: application)
             throw refusal
         }

@@ -3,7 +3,7 @@
 internal import Governance
 
 extension PortalService {
-    /// Those that the account belongs to, by name.
+    /// The tenants that the account belongs to, sorted by name.
     func tenants(of account: Account) async throws -> [Tenant] {
         try await store.read { rows in
             try rows.all(Member.self, where: "account", is: account.email).compactMap {
@@ -46,10 +46,10 @@ extension PortalService {
         }
     }
 
-    /// Requests of the account, those of its tenants, and those that it decides on, the newest first; each with whether it waits for the
-    /// account's decision.
+    /// The requests that the account or its tenants made and those that it decides on, newest first. `isMine` says
+    /// whether a request waits for the account's decision.
     ///
-    /// - Parameter tenant: Only what this one asked for.
+    /// - Parameter tenant: Limits the list to the requests of this tenant.
     func requestsToShow(
         of tenant: String? = nil, for account: Account
     ) async throws -> [(request: ApprovalRequest, isMine: Bool)] {

@@ -40,7 +40,7 @@ extension PortalService {
         return request
     }
 
-    /// Has the cluster do what the request led to.
+    /// Applies the outcome of the request to the cluster.
     private func bringAbout(_ request: ApprovalRequest) async throws {
         switch request.subject {
         case .access(let asked):

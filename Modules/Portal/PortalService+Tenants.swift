@@ -14,7 +14,7 @@ extension PortalService {
     func createTenant(
         _ name: String, costCentre: String = "", contact: String = "", by account: Account
     ) async throws -> Tenant {
-        // Its applications may use all that begins with its name: nobody gets so what others have made before.
+        // A tenant gets all resources with its prefix, so it must not take over existing topics or users.
         for environment in environments where !account.isPlatformAdmin {
             guard let found = try await environment.firstName(beginningWith: "\(name).") else { continue }
             throw TenancyRefusal.conflict(
@@ -32,7 +32,7 @@ extension PortalService {
         for application in applications { try await provisioner.settle(application) }
     }
 
-    /// By email.
+    /// Sorted by email.
     func members(of tenant: String, for account: Account) async throws -> [Member] {
         try await store.read { try $0.members(of: tenant, for: account) }
     }

@@ -6,19 +6,19 @@ internal import Primitives
 /// A topic as its page shows it.
 struct TopicView: Sendable {
     var topic: OwnedTopic
-    /// nil where nobody knows the owner.
+    /// nil if the topic has no known owner.
     var owner: Tenant?
-    /// That of the account in the owner; nil: it may only see what the catalogue says.
+    /// The account's role in the owning tenant; nil if the account may see only the catalogue entry.
     var role: TenantRole?
     /// Whether the account may see records: a member of the owner, or of a tenant whose applications read them.
     var showsRecords = false
-    /// Who else has access, and how; for members of the owner.
+    /// The access granted to applications of other tenants. Empty unless the account is a member of the owner.
     var access: [TopicAccess] = []
     /// nil while the cluster does not answer, or has no such topic.
     var live: LiveTopic?
 }
 
-/// A part of a list.
+/// One page of a list.
 struct Page<Item: Sendable>: Sendable {
     var items: [Item]
     /// Where the next page begins; nil after the last one.
@@ -26,7 +26,7 @@ struct Page<Item: Sendable>: Sendable {
 }
 
 extension PortalService {
-    /// The catalogue, which every account sees: by name, or what is called as one searches first.
+    /// The catalogue, which every account may see. It is sorted by name, or by relevance for a search.
     func topics(
         search: String = "", tenant: String? = nil, from start: Int = 0, atMost count: Int = 50
     ) async throws -> Page<OwnedTopic> {
@@ -44,7 +44,7 @@ extension PortalService {
         return view
     }
 
-    /// The latest records, the newest first; for those who may read them.
+    /// The latest records, newest first. Refused unless the account may see the topic's records.
     func records(
         of name: String, in environment: String? = nil, for account: Account, atMost count: Int = 20
     ) async throws -> [SeenRecord] {
@@ -56,10 +56,10 @@ extension PortalService {
         return try await environment.latestRecords(of: view.topic, atMost: count)
     }
 
-    /// What became of the wish for a topic.
+    /// The result of asking for a new topic.
     enum TopicOutcome: Sendable {
         case created(OwnedTopic)
-        /// It is outside the guardrails, and somebody has to decide.
+        /// The topic breaks a policy, so a platform administrator has to approve it.
         case asked(ApprovalRequest)
     }
 
@@ -86,9 +86,9 @@ extension PortalService {
         return .created(try await provisioner.settled(topic))
     }
 
-    /// What stands against a topic that somebody is describing; none: it would be created at once.
+    /// The rules that a planned topic breaks; empty if it would be created without approval.
     ///
-    /// - Parameter tenant: One that there is not yet counts as the account's own.
+    /// - Parameter tenant: If it does not exist yet, the check assumes that the account creates it first.
     func violations(
         of plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> [TopicViolation] {

@@ -7,20 +7,20 @@ internal import Primitives
 /// What accounts do with the portal, whether through the API or the pages.
 struct PortalService: Sendable {
     var store: TenancyStore
-    /// Never empty; the first one is meant where none is named.
+    /// Never empty. The first is the default for requests that name no environment.
     let environments: [ClusterEnvironment]
     let admins: [String]
     let allowsRegistration: Bool
     let passwords: PasswordWorker
-    /// Accounts made from one address: nobody fills the log with them.
+    /// Limits registrations per client address, so that one client cannot fill the portal's topic with accounts.
     let newcomers = UseLimit(perSecond: 1, burst: 2_000)
-    /// Wrong passwords for one email from one address.
+    /// Limits wrong passwords per pair of email and client address.
     let guesses = UseLimit(perSecond: 0.1, burst: 10)
-    /// All for one email, and all from one address, behind which many people may be.
+    /// Limits failed sign-ins per email and per address. It is generous because many people may share an address.
     let failures = UseLimit(perSecond: 1, burst: 100)
     let logger: Logger
 
-    /// Has clusters do what was decided.
+    /// Applies stored decisions to the clusters.
     var provisioner: Provisioner { Provisioner(store: store, environments: environments) }
 
     func environment(_ name: String?) throws -> ClusterEnvironment {

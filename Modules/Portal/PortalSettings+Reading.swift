@@ -5,11 +5,11 @@ internal import FoundationEssentials
 public import Transport
 
 extension PortalSettings {
-    /// What the settings of a process say.
+    /// Reads the portal's settings from those of its process.
     ///
     /// - Parameters:
     ///   - cluster: RPC addresses of some brokers.
-    ///   - credentials: What the portal proves itself by.
+    ///   - credentials: What the portal authenticates with.
     public init(
         _ settings: BrokerSettings, cluster: String, credentials: RPCCredentials = RPCCredentials(),
         dataDirectory: String
@@ -65,7 +65,7 @@ extension EnvironmentSettings {
     }
 }
 
-/// Why a portal cannot work as its settings say.
+/// Why a portal cannot start with its settings.
 enum PortalSettingsError: Error, CustomStringConvertible {
     case environmentNamedTwice(String)
     case folderUnusable(path: String)

@@ -2,7 +2,7 @@
 
 public import Transport
 
-/// How a portal works.
+/// The configuration of a portal.
 public struct PortalSettings: Sendable {
     public var host: String
     public var port: Int
@@ -35,11 +35,11 @@ public struct PortalSettings: Sendable {
 
 /// A cluster that tenants use. The first one of a portal also has the portal's own rows.
 public struct EnvironmentSettings: Sendable {
-    /// As people call it: `production`.
+    /// The name that users see, for example `production`.
     public var name: String
     /// RPC addresses of some brokers, `host:port,host:port`.
     public var bootstrap: String
-    /// What the portal proves itself by.
+    /// What the portal authenticates with.
     public var credentials: RPCCredentials
     /// PEM of the authority that clients have to trust; nil where they need none.
     public var clientTrust: String?
@@ -53,13 +53,13 @@ public struct EnvironmentSettings: Sendable {
 
 /// Where people sign in who have no password here (OpenID Connect).
 public struct IdentityProviderSettings: Sendable {
-    /// URL under which the provider tells all else.
+    /// The issuer URL, under which the provider publishes its metadata.
     public var issuer: String
     /// What the provider calls this portal.
     public var clientID: String
     /// nil: the provider asks for none.
     public var clientSecret: String?
-    /// Whom the portal believes when it asks the provider; nil: whom the system believes.
+    /// The authorities to trust for connections to the provider; nil to use the system's trust store.
     public var tls: TLSContext?
 
     public init(issuer: String, clientID: String, clientSecret: String? = nil, tls: TLSContext? = nil) {

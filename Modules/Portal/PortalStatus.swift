@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How a portal stands, for operators.
+/// The health of a portal, for readiness checks and metrics.
 public struct PortalStatus: Sendable {
-    /// Why it cannot serve; nil: it can.
+    /// Why the portal cannot serve requests; nil if it can.
     public let obstacle: String?
-    /// Things that were decided and that their clusters do not have yet.
+    /// The number of rows that have not been applied to their clusters yet.
     public let waitingCount: Int
 
     init(of store: TenancyStore, in environments: [String]) async {

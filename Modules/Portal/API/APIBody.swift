@@ -5,11 +5,11 @@ internal import SchemaRegistry
 
 /// A JSON object that the API takes or gives.
 ///
-/// Its schema is read off an example, so that neither is written twice.
+/// Its JSON Schema is derived from `example` by reflection, so the two cannot disagree.
 protocol APIBody: Codable, Sendable {
-    /// Has all members, the optional ones too.
+    /// Must set every member, including the optional ones.
     static var example: Self { get }
-    /// What the values of some members have to be beside their types, in words of JSON Schema. Decisions check it, and say more.
+    /// Extra JSON Schema keywords per member, for the OpenAPI document only. `Governance` enforces the rules.
     static var rules: [String: JSONValue] { get }
     static var schemaName: String { get }
 }
@@ -32,7 +32,7 @@ extension Encodable {
     }
 }
 
-/// One of some words.
+/// An enumeration that the API spells as one of a fixed set of strings.
 protocol Choice: CaseIterable, RawRepresentable, Sendable where RawValue == String {}
 
 extension Choice {
@@ -40,12 +40,12 @@ extension Choice {
 }
 
 extension JSONValue {
-    /// What a program has to send as `Body`.
+    /// The JSON Schema of `Body` in a request.
     static func request<Body: APIBody>(_ body: Body.Type, withRules: Bool = true) -> JSONValue {
         schema(of: body.example, isRequest: true, withRules: withRules)
     }
 
-    /// What a program gets as `Body`; more members may follow in later versions.
+    /// The JSON Schema of `Body` in a response. It is open, because later versions may add members.
     static func answer<Body: APIBody>(_ body: Body.Type) -> JSONValue {
         schema(of: body.example, isRequest: false, withRules: false)
     }
@@ -87,7 +87,7 @@ extension JSONValue {
         return isRequest ? schema.adding(["additionalProperties": false]) : schema
     }
 
-    /// Programs may send null for what they leave out.
+    /// The schema with null allowed, because clients may send null for an optional member.
     private var orNull: JSONValue {
         guard case .object(let members) = self else { return self }
         return .object(
@@ -101,7 +101,7 @@ extension JSONValue {
     }
 }
 
-// What several bodies ask of their members.
+// Rules that several bodies share.
 extension JSONValue {
     static let email: JSONValue = ["format": "email", "maxLength": 254]
     static let name: JSONValue = ["pattern": "^[a-z][a-z0-9-]{0,58}[a-z0-9]$"]

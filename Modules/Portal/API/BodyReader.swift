@@ -5,9 +5,9 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import SchemaRegistry
 
-/// Reads bodies of one type, and tells what is wrong with others.
+/// Decodes request bodies of one type, and explains what is wrong with invalid ones.
 struct BodyReader<Body: APIBody>: Sendable {
-    /// Without the rules on values: decisions know these, and say them in better words.
+    /// Checks only members and types. `Governance` checks the values, with better messages.
     private let schema: JSONSchema
     private let document = JSONValue.request(Body.self, withRules: false)
 
@@ -24,7 +24,7 @@ struct BodyReader<Body: APIBody>: Sendable {
             throw Problem(
                 .unsupportedMediaType, "the body has to be JSON, and to say so: 'Content-Type: application/json'")
         }
-        // Where all members are optional, the whole body is.
+        // An empty body counts as an empty object, which is valid if all members are optional.
         let bytes = call.body.isEmpty ? Array("{}".utf8) : call.body
         let value: JSONValue
         do {

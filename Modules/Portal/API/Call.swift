@@ -11,15 +11,15 @@ struct Call: Sendable {
     private static let keyLengthMax = 255
 
     let request: Request
-    /// Whole.
+    /// The complete request body.
     let body: [UInt8]
     private let context: PortalContext
-    /// Does once what a client asks several times with the same Idempotency-Key.
+    /// Applies a change only once if the client repeats it with the same `Idempotency-Key`.
     let service: PortalService
     private let caller: Account?
     private let key: RequestKey?
 
-    /// - Parameter caller: nil only where anybody may ask.
+    /// - Parameter caller: nil only for routes that need no authentication.
     init(
         _ request: Request, body: [UInt8], _ context: PortalContext, service: PortalService, by caller: Account?
     ) throws {
@@ -50,22 +50,23 @@ struct Call: Sendable {
     /// Numeric address of the client.
     var host: String { context.host }
 
-    /// The service for an edit: it is refused when the row is not the one that the client names in If-Match.
+    /// A service that refuses the edit if the row's version differs from the client's `If-Match`.
     func editing<R: Governance.Row>(_ type: R.Type, _ id: String) -> PortalService {
         guard let version = request.headers[.ifMatch], version != "*" else { return service }
         return service.under(
             ChangeTerms(key: key, type, id, hasVersion: version.filter { $0 != "\"" }))
     }
 
-    /// What the same request has led to before, where asking anew would be refused because of that; nil: it comes for the first time.
+    /// The stored result of an earlier request with the same `Idempotency-Key`; nil for a first attempt. Routes use it
+    /// where running the checks again would fail because the first attempt succeeded.
     func repeated<R: Governance.Row>(_ type: R.Type) async throws -> R? {
         guard let key else { return nil }
         return try await service.store.read { try key.answer(type, in: $0) }
     }
 
-    // MARK: What the address says
+    // MARK: Path and query
 
-    /// A part of the path.
+    /// The decoded value of a path parameter.
     func path(_ name: String) throws -> String {
         let text = try context.parameters.require(name)
         guard let decoded = text.percentDecoded else { throw Problem(.notFound, "there is no such \(name)") }
@@ -76,7 +77,7 @@ struct Call: Sendable {
         request.uri.queryParameters[parameter.name[...]].flatMap { $0.isEmpty ? nil : String($0) }
     }
 
-    /// The part of a list that is asked for.
+    /// The page that the `cursor` and `limit` parameters select.
     func page() throws -> (start: Int, count: Int) {
         (try number(.cursor, in: 0...1_000_000_000, else: 0), try number(.limit, in: 1...500, else: 50))
     }

@@ -3,14 +3,14 @@
 internal import FoundationEssentials
 internal import Primitives
 
-/// A point in time as people write it (ISO 8601): `2027-12-31`, which means its end, `2027-12-31T18:00`, `2027-12-31T18:00:00+01:00`.
-/// Without a zone it is UTC.
+/// A point in time in ISO 8601: `2027-12-31`, `2027-12-31T18:00` or `2027-12-31T18:00:00+01:00`. A date alone means the
+/// end of that day, and a time without a zone is UTC.
 struct Moment: Codable, Hashable, Sendable {
     let timestamp: Timestamp
 
     init(_ timestamp: Timestamp) { self.timestamp = timestamp }
 
-    /// nil for what is no date.
+    /// nil if the text is not a valid date.
     init?(_ text: String) {
         let parts = text.split(maxSplits: 1) { "Tt ".contains($0) }
         // February the 30th would be read as a day in March.

@@ -7,7 +7,7 @@ internal import NIOCore
 internal import OrderedCollections
 internal import SchemaRegistry
 
-/// What the table of routes says, for programs (OpenAPI 3.1).
+/// The OpenAPI 3.1 document, generated from the table of routes.
 struct OpenAPIDocument: Reply {
     static let kinds = [ReplyKind(status: .ok, body: nil)]
 
@@ -52,7 +52,7 @@ struct OpenAPIDocument: Reply {
 }
 
 extension JSONValue {
-    /// The schema with the example that it was read off.
+    /// The schema with the example from which it was derived.
     fileprivate func showing<Body: APIBody>(_ body: Body.Type) -> JSONValue {
         guard let json = try? body.example.json(), let example = try? JSONValue(parsing: Array(json)) else {
             return self
@@ -115,7 +115,7 @@ extension Route {
 
     private var heedsKey: Bool { access != .anybody && [.post, .patch].contains(method) }
 
-    /// What may be answered beside the replies.
+    /// The error statuses that the route can return.
     private var problems: [HTTPTypes.HTTPResponse.Status] {
         var problems: [HTTPTypes.HTTPResponse.Status] = []
         if body != nil { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }

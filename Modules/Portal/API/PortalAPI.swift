@@ -13,7 +13,7 @@ struct PortalAPI: Sendable {
 
     let service: PortalService
     let identity: Identity
-    /// Far above what people and pipelines need: it stops what runs wild.
+    /// Far above the needs of people and pipelines; it only stops runaway clients.
     private let uses = UseLimit(perSecond: 1_000, burst: 10_000)
     private var document = OpenAPIDocument([])
 
@@ -50,8 +50,8 @@ struct PortalAPI: Sendable {
             Call(request, body: Array(buffer: body), context, service: service, by: caller))
     }
 
-    /// Programs show a token. Scripts of the portal's own pages have the browser's session, and send its CSRF token with what
-    /// changes something.
+    /// Programs send a bearer token. Scripts of the portal's own pages use the browser's session, and add its CSRF
+    /// token to requests that change something.
     private func caller(_ request: Request) async throws -> Account {
         if let header = request.headers[.authorization] {
             let parts = header.split(separator: " ")
@@ -73,7 +73,7 @@ struct PortalAPI: Sendable {
     }
 }
 
-/// Answers what goes wrong in the API, in the form that programs read.
+/// Turns errors of API routes into problem details.
 private struct APIProblems: RouterMiddleware {
     typealias Context = PortalContext
 
@@ -95,7 +95,7 @@ private struct APIProblems: RouterMiddleware {
         }
     }
 
-    /// There is no such page, or it cannot do what was asked.
+    /// 404 for an unknown path, or 405 for a known path with the wrong method.
     private func unknown(_ request: Request) -> Problem {
         let path = request.uri.path.split(separator: "/").dropFirst(2)
         let methods = routes.filter { route in

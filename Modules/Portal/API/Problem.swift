@@ -10,18 +10,18 @@ internal import Tables
 internal import Transport
 internal import WireProtocol
 
-/// What a program learns of a request that was not done (RFC 9457).
+/// The body of an error response (RFC 9457).
 struct ProblemDetails: APIBody {
     var type = "about:blank"
     var title: String
     var status: Int
     /// A sentence for people.
     var detail: String
-    /// What in the request is wrong.
+    /// The invalid member or parameter of the request.
     var field: String?
-    /// What it has to be, as the end of a sentence about it.
+    /// The broken rule, worded to follow the field's name: "has to be from 1 to 10000".
     var rule: String?
-    /// One that would be taken.
+    /// A value that would be accepted.
     var validValue: String?
 
     static let example = ProblemDetails(
@@ -30,7 +30,7 @@ struct ProblemDetails: APIBody {
     static let schemaName = "Problem"
 }
 
-/// Why a request was not done.
+/// An error with the HTTP response that reports it.
 struct Problem: Error {
     private(set) var details: ProblemDetails
     private let headers: [String: String]
@@ -46,7 +46,7 @@ struct Problem: Error {
         details.validValue = validValue.flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// What the listener refuses, be it meant for a page or for the API.
+    /// The response to a request that the listener refuses before routing, whether for a page or for the API.
     static func answer(_ status: Int, _ reason: String) -> Transport.HTTPResponse {
         let known: [HTTPTypes.HTTPResponse.Status] = [.badRequest, .contentTooLarge, .serviceUnavailable]
         let problem = Problem(known.first { $0.code == status } ?? .internalServerError, reason)
@@ -65,9 +65,9 @@ struct Problem: Error {
     }
 }
 
-// The statuses of all that can go wrong.
+// Maps errors to HTTP statuses.
 extension Problem {
-    /// nil for a fault of the program, of which clients learn nothing.
+    /// nil for an unexpected error, whose details must not reach the client.
     init?(_ error: any Error) {
         switch error {
         case let problem as Problem: self = problem

@@ -7,7 +7,7 @@ internal import NIOCore
 
 /// What a handler gives back: a status and, mostly, a body.
 protocol Reply: Sendable {
-    /// All that there may be.
+    /// Every status and body that this type can produce, for the OpenAPI document.
     static var kinds: [ReplyKind] { get }
     func response() throws -> Response
 }
@@ -28,7 +28,7 @@ extension Response {
 
 struct OK<Body: APIBody>: Reply {
     let body: Body
-    /// What an edit can name in If-Match.
+    /// Sent as the ETag, which a later edit can pass in `If-Match`.
     let version: String?
 
     init(_ body: Body, version: String? = nil) { (self.body, self.version) = (body, version) }
@@ -45,7 +45,7 @@ struct Created<Body: APIBody>: Reply {
     func response() throws -> Response { try Response(.created, body) }
 }
 
-/// It is written down, and somebody or something has to act before it is done.
+/// The request is stored, but waits for an approval or for the cluster.
 struct Accepted<Body: APIBody>: Reply {
     let body: Body
     init(_ body: Body) { self.body = body }
@@ -73,7 +73,7 @@ enum Either<First: Reply, Second: Reply>: Reply {
     }
 }
 
-/// A part of a list.
+/// One page of a list.
 struct List<Item: APIBody>: APIBody {
     var items: [Item]
     /// `cursor` of the next part; absent after the last one.

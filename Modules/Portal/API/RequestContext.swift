@@ -3,7 +3,7 @@
 internal import HTTPRouting
 internal import Hummingbird
 
-/// What handlers know of a request beside what it says.
+/// The context that Hummingbird passes to handlers with each request.
 struct PortalContext: RequestContext {
     typealias Source = HTTPRequestSource
 

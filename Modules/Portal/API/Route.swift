@@ -4,9 +4,10 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import SchemaRegistry
 
-/// One thing that the API does. The table of them makes the routing, the OpenAPI document, and by that the tests.
+/// One operation of the API. The table of routes drives the router and the OpenAPI document, from which the tests are
+/// derived.
 struct Route: Sendable {
-    /// Who may ask. Governance decides it; the table tells people, and the tests compare the two.
+    /// The role that a caller needs. `Governance` enforces it; this value documents it, and a test compares the two.
     enum Access: String, Sendable {
         case anybody
         case account
@@ -22,7 +23,7 @@ struct Route: Sendable {
     let query: [Parameter]
     let body: (any APIBody.Type)?
     let replies: [ReplyKind]
-    /// Whether If-Match is heeded.
+    /// Whether the route honours `If-Match`.
     let isVersioned: Bool
     let answer: @Sendable (Call) async throws -> Response
 
@@ -68,6 +69,6 @@ struct Parameter: Sendable {
 }
 
 extension [Parameter] {
-    /// Of every list.
+    /// The parameters of every route that returns a list.
     static let paging: [Parameter] = [.cursor, .limit]
 }

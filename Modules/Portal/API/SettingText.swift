@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The value of a topic's setting. Kafka's are texts; programs may send numbers and booleans as what they are.
+/// The value of a topic setting. Kafka's values are strings, but clients may also send JSON numbers and booleans.
 struct SettingText: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
     let text: String
 

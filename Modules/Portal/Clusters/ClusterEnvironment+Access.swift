@@ -6,7 +6,8 @@ internal import Primitives
 internal import WireProtocol
 
 extension ClientApplication: Provisionable {
-    /// Lets the application use all that begins with its tenant's name; or takes everything that it has.
+    /// Grants the application all resources with its tenant's prefix and sets its quota. If the application is being
+    /// deleted, removes its key, access rules and quota instead.
     func apply(to environment: ClusterEnvironment) async throws {
         let admin = environment.admin
         if state == .removing {

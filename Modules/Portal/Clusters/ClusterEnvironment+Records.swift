@@ -5,13 +5,13 @@ internal import MyelinClient
 internal import Primitives
 internal import SchemaRegistry
 
-/// A record as people see it.
+/// A record prepared for display.
 struct SeenRecord: Sendable {
     var partition: Int32
     var offset: Int64
     var timestamp: Timestamp
     var key: String?
-    /// With what is masked hidden; nil deletes the key.
+    /// Masked fields are hidden. nil for a tombstone.
     var value: String?
 }
 
@@ -20,7 +20,7 @@ extension ClusterEnvironment {
     private static let textLengthMax = 4_000
     private static let readMilliseconds: Int64 = 3_000
 
-    /// The latest records of a topic, the newest first, as far as they can be read in a moment.
+    /// The latest records of a topic, newest first, as far as they can be read within `readMilliseconds`.
     func latestRecords(of topic: OwnedTopic, atMost count: Int) async throws -> [SeenRecord] {
         let partitionCount = min(try await client.partitionCount(of: topic.name), Self.partitionCountMax)
         let partitions = (0..<partitionCount).map {
@@ -70,7 +70,8 @@ extension SeenRecord {
         value = record.valueText.map { String(Self.masked($0, fields).prefix(lengthMax)) }
     }
 
-    /// The text with the values of some members hidden, however deep they are. Of what is no JSON nothing is shown then.
+    /// Hides the values of the named members at any depth. Text that is not JSON is hidden entirely, because the
+    /// members cannot be located in it.
     static func masked(_ text: String, _ fields: [String]) -> String {
         guard !fields.isEmpty else { return text }
         guard let value = try? JSONValue(parsing: text) else { return "•••" }

@@ -9,13 +9,13 @@ internal import WireProtocol
 struct LiveTopic: Sendable {
     var partitionCount: Int
     var replicationFactor: Int
-    /// Of the leaders' logs.
+    /// The total size of the leaders' logs.
     var byteCount: Int64
-    /// All that it is set to, defaults included, by Kafka's names.
+    /// All settings, defaults included, by their Kafka names.
     var settings: [String: String]
-    /// Names of those that differ from the cluster's defaults, ascending.
+    /// The names of the settings that the topic overrides, sorted.
     var ownSettings: [String]
-    /// nil: for ever.
+    /// nil if records are kept for ever.
     var retentionMilliseconds: Int64?
     /// Groups that read it, by id.
     var readers: [TopicReader] = []
@@ -24,7 +24,7 @@ struct LiveTopic: Sendable {
 /// A consumer group, and how far behind it is in a topic.
 struct TopicReader: Sendable {
     var group: String
-    /// Kafka's name.
+    /// The group's state as Kafka names it, for example `Stable`.
     var state: String
     /// nil where it is not known.
     var recordLag: Int64?
@@ -36,7 +36,7 @@ struct TopicViolation: Codable, Hashable, Sendable {
     /// `name`, `partitions`, a setting.
     var field: String
     var message: String
-    /// What the field could be instead; empty where only people can say.
+    /// A value that would be accepted; empty if the portal cannot suggest one.
     var validValue: String
     /// Whether the platform's administrators may make an exception.
     var isNegotiable: Bool
@@ -45,7 +45,7 @@ struct TopicViolation: Codable, Hashable, Sendable {
 }
 
 extension TopicViolation {
-    /// nil for a refusal that is not about what the topic is to be.
+    /// nil for a refusal that is not about the topic's name, partitions or settings.
     init?(_ refusal: TenancyRefusal) {
         switch refusal {
         case .invalid(let field, let message, let validValue):
@@ -60,7 +60,7 @@ extension TopicViolation {
 // MARK: Reading
 
 extension ClusterEnvironment {
-    /// - Parameter readers: Whether groups are asked for.
+    /// - Parameter readers: Whether to fetch the lag of the topic's consumer groups too.
     func topic(_ name: String, readers: Bool) async throws -> LiveTopic {
         async let lags = readers ? admin.groupLag(topics: [name]) : []
         let topic = try await admin.describeTopic(name)
@@ -77,7 +77,7 @@ extension ClusterEnvironment {
 }
 
 extension TopicReader {
-    /// nil for a group that has nothing to do with the topic.
+    /// nil if the group has neither a committed offset nor an assignment in the topic.
     fileprivate init?(_ lag: Admin.GroupLag, of topic: String) {
         let partitions = lag.partitions.filter {
             $0.topic == topic && ($0.committedOffset != nil || !$0.memberID.isEmpty)
@@ -93,7 +93,7 @@ extension TopicReader {
 // MARK: Changing
 
 extension OwnedTopic: Provisionable {
-    /// Creates the topic, or gives the one that is there what it lacks; or deletes it.
+    /// Creates the topic, updates it if it exists already, or deletes it, according to the row's state.
     func apply(to environment: ClusterEnvironment) async throws {
         guard state != .removing else {
             return try await environment.ignoring(.notFound) { () async throws(RPCError) in
@@ -108,7 +108,7 @@ extension OwnedTopic: Provisionable {
         }
     }
 
-    /// As the cluster is to get them, its owner among them.
+    /// The settings to send to the cluster, including `myelin.owner`.
     fileprivate var configs: [Admin.ConfigSetting] {
         var settings = settings.filter { !$0.value.isEmpty }
         settings["myelin.owner"] = tenant
@@ -117,16 +117,16 @@ extension OwnedTopic: Provisionable {
 }
 
 extension ClusterEnvironment {
-    /// What stands against creating a topic.
+    /// The policies that a new topic would break.
     ///
-    /// - Throws: `TenancyRefusal` for what no cluster takes, such as a setting that there is not.
+    /// - Throws: `TenancyRefusal` for errors that no approval can waive, such as an unknown setting.
     func violations(of topic: OwnedTopic) async throws -> [TopicViolation] {
         do throws(RPCError) {
             try await create(topic, validateOnly: true, ignoresPolicies: true)
         } catch {
             switch error.code {
             case .alreadyExists: throw TenancyRefusal.alreadyExists("topic", name: topic.name)
-            // The number is the cluster's own, and fewer brokers live.
+            // The replication factor is the cluster's default, so too few brokers must be alive.
             case .invalidRequest where error.reason == "INVALID_REPLICATION_FACTOR":
                 throw ClusterTrouble.unable(environment: name, because: error.message)
             case .invalidRequest, .refused: throw Self.refusal(of: error, settings: topic.settings)
@@ -146,7 +146,7 @@ extension ClusterEnvironment {
         }
     }
 
-    /// What no policy is to blame for: a setting that there is not, a number that it does not take.
+    /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
     private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
         let field = settings.keys.sorted().first { error.message.contains($0) } ?? "partitions"
         return .invalid(
@@ -163,9 +163,9 @@ extension ClusterEnvironment {
         for outcome in outcomes { _ = try outcome.checked() }
     }
 
-    /// Whether a topic can be changed so.
+    /// Has the cluster validate an edit without applying it.
     ///
-    /// - Throws: `TenancyRefusal` with the rule or the setting that is against it.
+    /// - Throws: `TenancyRefusal` that names the broken rule or the invalid setting.
     func check(_ edit: TopicEdit, of topic: String) async throws {
         do throws(RPCError) {
             try await adjust(topic, partitionCount: edit.partitionCount ?? 0, edit.settings, validateOnly: true)
@@ -199,7 +199,7 @@ extension ClusterEnvironment {
             }
         }
         let known = try await admin.describeTopic(name).partitions.count
-        // The number never falls, and asking for the one that there is would be refused.
+        // The cluster refuses a partition count that is not higher than the current one.
         let partitions = validateOnly || partitionCount > known ? partitionCount : 0
         guard !configs.isEmpty || partitions != 0 else { return }
         _ = try await admin.alterTopic(

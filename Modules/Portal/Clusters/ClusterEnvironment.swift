@@ -8,15 +8,15 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// A cluster that tenants use, and what the portal does there. Everything can be done again without harm.
+/// A cluster that tenants use, and the portal's operations on it. All operations are idempotent.
 struct ClusterEnvironment: Sendable {
-    /// So that a page does not wait for long when the cluster is away.
+    /// Short, so that a page does not hang while the cluster is unreachable.
     private static let callMilliseconds: Int64 = 10_000
 
     let name: String
     let admin: AdminClient
     let client: MyelinClient
-    /// Of some brokers, for the native client.
+    /// Bootstrap addresses for the native client.
     let rpcAddresses: String
     let rpcUsesTLS: Bool
     private let clientTrust: String?
@@ -40,7 +40,7 @@ struct ClusterEnvironment: Sendable {
         await admin.close()
     }
 
-    /// Something there whose name begins so, though no tenant has that name yet; nil: nothing.
+    /// Describes the first topic or user of the cluster whose name has the prefix; nil if there is none.
     func firstName(beginningWith prefix: String) async throws -> String? {
         if let topic = try await admin.topics().first(where: { $0.name.hasPrefix(prefix) }) {
             return "topic '\(topic.name)'"
@@ -60,7 +60,7 @@ extension ClusterEnvironment {
         return config
     }
 
-    /// What the client of an application needs beside the password.
+    /// The client settings of an application, without the password.
     func clientConfig(of user: String) async throws -> [String: String] {
         let endpoint = try await clientEndpoint()
         var config = [
@@ -71,7 +71,7 @@ extension ClusterEnvironment {
         return config
     }
 
-    /// Ends an application's connections too.
+    /// Removes an application's password, which also closes its connections.
     func takeKey(from application: ClientApplication) async throws {
         for mechanism in SaslMechanism.scram {
             try await ignoring(.notFound) { () async throws(RPCError) in
@@ -80,7 +80,7 @@ extension ClusterEnvironment {
         }
     }
 
-    /// Where clients log in: with TLS if the brokers have such a listener.
+    /// The brokers' SASL listeners, preferring those with TLS.
     func clientEndpoint() async throws -> (servers: String, securityProtocol: String) {
         let endpoints = try await admin.clusterInfo().brokers.filter { !$0.isFenced }.flatMap(\.endpoints)
         for wanted in ["SASL_SSL", "SASL_PLAINTEXT"] {
@@ -90,7 +90,7 @@ extension ClusterEnvironment {
         throw ClusterTrouble.noLoginListener(environment: name)
     }
 
-    /// Does what may have been done already.
+    /// Runs `body` and treats the error `code` as success, for steps that an earlier attempt may have completed.
     func ignoring(_ code: RPCErrorCode, _ body: () async throws(RPCError) -> Void) async throws(RPCError) {
         do throws(RPCError) {
             try await body()
@@ -103,9 +103,9 @@ extension ClusterEnvironment {
 /// Why a cluster cannot do what the portal needs.
 enum ClusterTrouble: Error, CustomStringConvertible {
     case noLoginListener(environment: String)
-    /// Nothing was noted.
+    /// The request failed and nothing was stored.
     case unable(environment: String, because: String)
-    /// What was asked is written down, and done as soon as the cluster can.
+    /// The change is stored, and a worker applies it as soon as the cluster can.
     case delayed(environment: String, because: String)
 
     var description: String {

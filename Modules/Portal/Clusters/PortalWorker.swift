@@ -7,11 +7,12 @@ internal import Primitives
 internal import Tables
 internal import WireProtocol
 
-/// Does what was decided and not done: because a portal died, a cluster was away, or an access is over.
+/// Background work: applies rows that a crashed portal or an unreachable cluster left pending, ends expired access,
+/// sends webhooks, and keeps the catalogue current.
 ///
 /// Every portal has one, and each can do the work of all others.
 struct PortalWorker: Sendable {
-    /// The portal that was asked is at work on a row that has waited for less.
+    /// How long the worker leaves a new row to the portal that wrote it and is probably applying it.
     private static let patienceMilliseconds: Int64 = 2_000
     private static let batchCount = 200
 
@@ -38,7 +39,7 @@ struct PortalWorker: Sendable {
         }
     }
 
-    /// Tells of each trouble once.
+    /// Runs `body` at an interval, and logs an error only when it differs from the previous one.
     private func repeating(_ work: String, seconds: Int, _ body: () async throws -> Void) async {
         var told = ""
         while !Task.isCancelled {
@@ -57,7 +58,7 @@ struct PortalWorker: Sendable {
     // MARK: Provisioning
 
     private func settleLeftOvers(in environment: ClusterEnvironment) async {
-        /// Since when rows wait for which no attempt has failed.
+        /// When this worker first saw each pending row.
         var waiting: [RowKey: Timestamp] = [:]
         await repeating("provisioning", seconds: 1) {
             let rows = try await store.read { try $0.unsettled(in: environment.name) }
@@ -95,9 +96,9 @@ struct PortalWorker: Sendable {
 
     // MARK: Catalogue
 
-    /// Gives topics a row that were made without the portal, and takes it from those that are gone.
+    /// Adds topics that were created outside the portal to the catalogue, and removes those that are gone.
     private func catalog(_ environment: ClusterEnvironment) async throws {
-        // Nobody looks yet, and a cluster whose portal is not used gets no topic of it.
+        // Wait for the first account, so that an unused portal does not create its topic in the cluster.
         while try await store.read({ try $0.page(Account.self, atMost: 1).isEmpty }) {
             try await Task.sleep(for: .seconds(1))
         }
@@ -127,7 +128,7 @@ extension Provisionable {
 }
 
 extension StoredRows {
-    /// Rows that the cluster does not follow yet.
+    /// Rows that have not been applied to the cluster yet.
     func unsettled(in environment: String) throws -> [any Provisionable] {
         try unsettled(ClientApplication.self, in: environment) + unsettled(OwnedTopic.self, in: environment)
             + unsettled(TopicAccess.self, in: environment)
@@ -146,7 +147,7 @@ extension StoredRows {
 }
 
 extension ClusterEnvironment {
-    /// What topics say about who owns them, by name.
+    /// The `myelin.owner` setting of each topic that has one, by topic name.
     fileprivate func owners(of topics: [String]) async throws -> [String: String] {
         let configs = try await admin.describeConfigs(topics.map { .topic($0) }, names: ["myelin.owner"])
         return Dictionary(

@@ -2,21 +2,21 @@
 
 internal import Governance
 
-/// A row that a cluster can be made to follow.
+/// A row that describes the desired state of something in a cluster.
 protocol Provisionable: ProvisionedRow {
-    /// Makes the cluster as the row says. Does no harm when it is done again.
+    /// Brings the cluster to the state that the row describes. Must be idempotent.
     func apply(to environment: ClusterEnvironment) async throws
 }
 
-/// Makes clusters follow the portal's rows.
+/// Applies the portal's rows to the clusters.
 struct Provisioner: Sendable {
     let store: TenancyStore
     let environments: [ClusterEnvironment]
 
-    /// Makes the cluster as a row says, and as it says by then if somebody changes it meanwhile.
+    /// Applies a row to its cluster, and applies it again if the row changed in the meantime.
     ///
-    /// - Parameter row: As it was just read or written.
-    /// - Throws: `ClusterTrouble.delayed`; then the row says why, and the workers of all portals go on trying.
+    /// - Parameter row: The version that the caller just read or wrote.
+    /// - Throws: `ClusterTrouble.delayed`. The row then records the reason, and the portals' workers retry.
     func settle<R: Provisionable>(_ row: R) async throws {
         guard let environment = environments.first(where: { $0.name == row.environment }) else { return }
         var next: R? = row.state == .ready ? nil : row
@@ -33,7 +33,7 @@ struct Provisioner: Sendable {
         }
     }
 
-    /// The same, and the row as it is then.
+    /// Like `settle`, and returns the updated row.
     func settled<R: Provisionable>(_ row: R) async throws -> R {
         try await settle(row)
         return try await store.read { try $0.find(R.self, row.id) } ?? row

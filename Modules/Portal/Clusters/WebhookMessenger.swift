@@ -6,7 +6,7 @@ internal import Governance
 internal import Primitives
 internal import Transport
 
-/// Tells tenants' own servers what happened, signed as https://www.standardwebhooks.com has it.
+/// Sends notifications to tenants' webhooks, signed as https://www.standardwebhooks.com specifies.
 struct WebhookMessenger: Sendable {
     private static let batchCount = 20
     private static let secretPrefix = "whsec_"
@@ -21,7 +21,7 @@ struct WebhookMessenger: Sendable {
         secretPrefix + Data((0..<32).map { _ in UInt8.random(in: .min ... .max) }).base64EncodedString()
     }
 
-    /// Sends what waits, each message by one portal at a time.
+    /// Sends the messages that are due. Only one portal at a time sends a given message.
     func sendDue() async throws {
         let due = try await store.read { rows in
             try rows.all(
@@ -68,7 +68,7 @@ struct WebhookMessenger: Sendable {
     }
 }
 
-/// What a message says.
+/// The JSON body of a webhook message.
 private struct WebhookNotice: Encodable {
     struct Details: Encodable {
         let request, state, tenant, topic, purpose, createdBy, link: String

@@ -5,7 +5,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Primitives
 
-/// Somebody who is signed in with a browser.
+/// The session of a signed-in browser.
 struct Session: Sendable {
     let account: Account
     /// Id of the token that the browser's cookie has.
@@ -14,7 +14,7 @@ struct Session: Sendable {
     let csrfToken: String
 }
 
-/// Knows browsers by their cookies, and gives them these.
+/// Issues session cookies and recognizes browsers by them.
 struct Identity: Sendable {
     private static let lifeSeconds = 7 * 24 * 3_600
 
@@ -51,13 +51,13 @@ struct Identity: Sendable {
         return cookie(sessionName, token, maxAge: Self.lifeSeconds)
     }
 
-    /// Ends the session, and gives the cookie that takes the place of its own.
+    /// Ends the session, and returns a cookie that clears it in the browser.
     func signOut(_ session: Session) async throws -> Cookie {
         try await service.revokeToken(session.token, by: session.account)
         return cookie(sessionName, "", maxAge: 0)
     }
 
-    /// What the forms of a page send back for somebody who has not signed in: sign-in and registration.
+    /// The CSRF token for the sign-in and registration forms, whose visitors have no session yet.
     ///
     /// - Returns: the token, and the cookie to set with the page; nil when the browser has it already.
     func visitor(_ request: Request) -> (csrfToken: String, cookie: Cookie?) {
@@ -70,7 +70,7 @@ struct Identity: Sendable {
     ///
     /// - Parameters:
     ///   - token: The form's field `csrf`, or a script's header `x-csrf-token`.
-    ///   - session: nil for the forms of a `visitor`, whose cookie a neighbouring site could set where TLS does not forbid it.
+    ///   - session: nil for the forms of a `visitor`. Without TLS a neighbouring site could set a visitor's cookie.
     func isGenuine(_ request: Request, csrfToken token: String?, in session: Session? = nil) -> Bool {
         let visitor = request.cookies[visitorName]?.value ?? ""
         guard let token, session != nil || !visitor.isEmpty else { return false }
@@ -82,6 +82,6 @@ struct Identity: Sendable {
             name: name, value: value, maxAge: maxAge, path: "/", secure: usesTLS, httpOnly: true, sameSite: .lax)
     }
 
-    /// Follows from the cookie, which scripts and other sites cannot read.
+    /// The token is derived from the cookie, which scripts and other sites cannot read.
     private static func csrfToken(_ cookie: String) -> String { Secret.hash("csrf \(cookie)") }
 }

@@ -5,14 +5,14 @@ internal import Primitives
 internal import TokenCheck
 internal import Transport
 
-/// Asks the provider who somebody is.
+/// The client of an OpenID Connect provider.
 actor IdentityProvider {
-    /// What the provider says of itself (OpenID Connect Discovery).
+    /// The provider's metadata (OpenID Connect Discovery).
     struct Configuration: Decodable {
         let issuer, authorization_endpoint, token_endpoint, jwks_uri: String
     }
 
-    /// What the provider says of somebody.
+    /// The user whom the provider has authenticated.
     struct Person: Sendable {
         let email, name: String
     }
@@ -34,11 +34,11 @@ actor IdentityProvider {
         return endpoint + (endpoint.contains("?") ? "&" : "?") + parameters.formEncoded
     }
 
-    /// Whose sign-in a code stands for.
+    /// Exchanges an authorization code for the user's identity.
     ///
     /// - Parameters:
-    ///   - verifier: Of which the provider got the hash when the sign-in began, as proof that the same browser ends it.
-    ///   - nonce: That the provider has to have signed.
+    ///   - verifier: The PKCE verifier. It proves that the browser which began the sign-in also ends it.
+    ///   - nonce: The value that the ID token must contain.
     func person(code: String, verifier: String, nonce: String, redirectURL: String) async throws -> Person {
         let (configuration, tokens) = try await discover()
         var headers = ["content-type": "application/x-www-form-urlencoded", "accept": "application/json"]
@@ -55,7 +55,7 @@ actor IdentityProvider {
         guard answer.status == 200 else { throw SignInFault.refused }
         let token = try JSONDecoder().decode(TokenAnswer.self, from: Data(answer.body)).id_token
         do { _ = try await tokens.check(token, at: .now) } catch { throw SignInFault.refused }
-        // Its signature holds, so it says what the provider said.
+        // The signature was verified above, so the claims can be trusted.
         let claims = try IDClaims(token)
         guard claims.nonce == nonce else { throw SignInFault.refused }
         guard let email = claims.email, claims.email_verified != false else { throw SignInFault.noEmail }
@@ -84,7 +84,7 @@ actor IdentityProvider {
 
 private struct TokenAnswer: Decodable { let id_token: String }
 
-/// What a token says whose signature was checked.
+/// The claims of an ID token. The caller must have verified its signature.
 private struct IDClaims: Decodable {
     let nonce, email, name: String?
     let email_verified: Bool?
@@ -97,7 +97,7 @@ private struct IDClaims: Decodable {
     }
 }
 
-/// Why nobody was signed in through the provider.
+/// Why a sign-in through the provider failed.
 enum SignInFault: Error, CustomStringConvertible {
     /// The provider did not vouch for this browser's sign-in.
     case refused

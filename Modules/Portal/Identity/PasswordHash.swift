@@ -22,7 +22,7 @@ struct PasswordHash {
 
     init(text: String) { self.text = text }
 
-    /// The hash of no password, which takes as long to check as others.
+    /// A hash that matches no password and takes as long to check as a real one.
     static func nobody(logRounds: Int) -> String {
         let (salt, hash) = (Data(count: saltByteCount), Data(count: byteCount))
         return "$scrypt$ln=\(logRounds),r=8,p=1$\(salt.base64EncodedString())$\(hash.base64EncodedString())"
@@ -44,11 +44,11 @@ struct PasswordHash {
     }
 }
 
-/// Random texts that open something, and their comparison.
+/// Generates, hashes and compares passwords and tokens.
 enum Secret {
     private static let letters = Array("ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789")
 
-    /// Letters and digits that nobody takes for one another, so that it can also be typed.
+    /// Uses only letters and digits that are hard to confuse, so that the secret can be typed.
     static func random(count: Int) -> String { String((0..<count).map { _ in letters.randomElement() ?? "x" }) }
 
     static func hash(_ secret: String) -> String { hash(Array(secret.utf8)) }

@@ -3,10 +3,10 @@
 internal import Dispatch
 internal import Synchronization
 
-/// Makes and checks the hashes of passwords, each of which takes a tenth of a second and 32 MiB: one at a time, so that no flood of
-/// sign-ins takes more than one processor.
+/// Computes and checks password hashes, each of which takes a tenth of a second and 32 MiB. It does one at a time, so
+/// that a flood of sign-ins uses at most one processor.
 package final class PasswordWorker: Sendable {
-    /// Some seconds of work.
+    /// The bound of the queue, which is a few seconds of work.
     package static let countMax = 64
 
     /// Binary logarithm of scrypt's rounds, for new hashes.
@@ -17,14 +17,14 @@ package final class PasswordWorker: Sendable {
 
     package init(logRounds: Int) { self.logRounds = logRounds }
 
-    /// How many are being worked on, or wait.
+    /// The number of running and queued jobs.
     package var count: Int { pendingCount.load(ordering: .relaxed) }
 
     func hash(_ password: String) async throws -> String {
         try await run { [logRounds] in try PasswordHash(of: password, logRounds: logRounds).text }
     }
 
-    /// Takes as long when there is no hash, so that nobody learns who has an account.
+    /// Takes as long without a hash, so that timing does not reveal which emails have an account.
     func matches(_ password: String, _ hash: String?) async throws -> Bool {
         try await run { [logRounds] in
             let matches = try PasswordHash(text: hash ?? PasswordHash.nobody(logRounds: logRounds)).matches(password)
@@ -42,8 +42,8 @@ package final class PasswordWorker: Sendable {
     }
 }
 
-/// More was asked than can be done at once: 503.
+/// The queue of password hashes is full. Reported as status 503.
 package struct TooBusy: Error {
-    /// After which it is worth trying again.
+    /// When the client should retry.
     let seconds: Int
 }

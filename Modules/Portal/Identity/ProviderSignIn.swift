@@ -8,7 +8,7 @@ internal import Logging
 
 /// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).
 ///
-/// What has to be remembered meanwhile is in a cookie of the browser, so that any portal can go on.
+/// The state between the two steps is kept in a cookie, so that any portal can complete the sign-in.
 struct ProviderSignIn: Sendable {
     static let path = "/sign-in/provider"
     private static let minutes = 10
@@ -60,7 +60,7 @@ struct ProviderSignIn: Sendable {
         return response
     }
 
-    /// People learn whether to try again, and the log why.
+    /// Logs the cause of a failure, and tells the user only whether to try again.
     private func asking<Answer>(_ question: () async throws -> Answer) async throws -> Answer {
         do {
             return try await question()

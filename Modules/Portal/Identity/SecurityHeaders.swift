@@ -12,7 +12,7 @@ struct SecurityHeaders: RouterMiddleware {
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; font-src 'self'; "
             + "connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
         "x-content-type-options": "nosniff",
-        // Addresses of pages name tenants and topics, which are nobody else's business.
+        // URLs contain the names of tenants and topics, which other sites should not learn.
         "referrer-policy": "same-origin",
     ]
 

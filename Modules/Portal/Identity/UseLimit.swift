@@ -4,7 +4,7 @@ internal import Governance
 package import Primitives
 internal import Synchronization
 
-/// Counts what accounts and addresses do, each against the same rate.
+/// A rate limit that is tracked separately for each account or address.
 package final class UseLimit: Sendable {
     package static let nameCountMax = 10_000
 
@@ -31,7 +31,8 @@ package final class UseLimit: Sendable {
         }
     }
 
-    /// Names that have used nothing lately need no memory. Where there are too many others, new ones share one place.
+    /// The key under which `name` is tracked. Idle names are dropped; if the table is still full, new names share one
+    /// key.
     private func place(of name: String, in paidUntil: inout [String: Instant], at now: Instant) -> String {
         if paidUntil[name] != nil || paidUntil.count < Self.nameCountMax { return name }
         let unused = rate.unused(at: now)
@@ -45,9 +46,9 @@ package final class UseLimit: Sendable {
     }
 }
 
-/// Somebody asked more often than allowed: 429.
+/// A client exceeded a rate limit. Reported as status 429.
 package struct TooManyUses: Error, Equatable {
-    /// After which the next try is answered.
+    /// How long the client has to wait.
     package let seconds: Int
 }
 

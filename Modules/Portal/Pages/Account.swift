@@ -15,7 +15,7 @@ private struct AccountPage: Sendable {
     let fresh: String?
     let tokens: [Token]
     let newToken: FormField
-    /// nil for somebody who signs in elsewhere.
+    /// nil for an account that signs in through the identity provider.
     let password: ActionView?
     var problem: String?
 }

@@ -4,11 +4,11 @@ internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 
-// Signing in, registering, and what a stranger learns first.
+// The sign-in and registration pages.
 extension PortalPages {
     private struct Door: Sendable {
         var form: FormView
-        /// Another page that goes there, after the sign-in.
+        /// The page to open after the sign-in.
         var next: String?
         var hasProvider = false
         var providerHref = ProviderSignIn.path
@@ -102,7 +102,7 @@ extension PortalPages {
         }
     }
 
-    /// An address of the portal itself; nil for what would lead elsewhere.
+    /// Returns `next` if it is a path of this portal, and nil if it would redirect to another site.
     static func safe(_ next: String) -> String? {
         let isOwn = next.hasPrefix("/") && !next.hasPrefix("//") && next.utf8.allSatisfy { (33...126).contains($0) }
         return isOwn && !next.contains("\\") ? next : nil

@@ -5,12 +5,12 @@ internal import Hummingbird
 /// What a browser sent in a query or a form, by name.
 package struct FormValues: Sendable {
     private var values: [String: String]
-    /// Whether the form only wants to know what would happen.
+    /// Whether the browser asks for a preview, which must change nothing.
     package private(set) var isPreview = false
 
     /// - Parameter text: As browsers encode forms: `a=1&b=two+words`.
     package init(_ text: String) {
-        // What no browser sends is taken for nothing.
+        // Malformed input counts as an empty form.
         values = (try? URLEncodedFormDecoder().decode([String: String].self, from: text)) ?? [:]
         // A button beside a field takes the value that the portal has proposed for it.
         if let taken = values.removeValue(forKey: "take")?.split(separator: "=", maxSplits: 1), taken.count == 2 {

@@ -15,12 +15,12 @@ struct FormView: Sendable {
     var intro: String?
     var action: String
     var csrf: String
-    /// What stands against the form as a whole.
+    /// An error that belongs to no single field.
     var problem: String?
     var groups: [Group]
-    /// Whether it answers while one types. It does so again after it was sent.
+    /// Whether the page's script previews the result while the user types.
     var isLive = false
-    /// What it will do, in sentences.
+    /// What submitting the form will do, in sentences.
     var summary = ""
     var submit: String
     var cancelHref: String?
@@ -44,11 +44,11 @@ struct FormField: Sendable {
     var isChoice = false
     var options: [Option] = []
     var isOptional = false
-    /// Whether it names something in the cluster: no capitals, no spelling.
+    /// Turns off the browser's automatic capitals and spell check, for names in the cluster.
     var isName = false
     var autocomplete: String?
     var error: String?
-    /// What could be there instead.
+    /// A valid value that the user can accept with one click.
     var remedy: String?
 
     static func name(
@@ -82,7 +82,7 @@ struct FormField: Sendable {
 }
 
 extension FormView {
-    /// Puts what stands against the form beside the field that it is about, else at the top.
+    /// Shows an error beside the field, or at the top of the form if there is no such field.
     mutating func note(_ message: String, at field: String, remedy: String = "") {
         for group in groups.indices {
             for index in groups[group].fields.indices where groups[group].fields[index].name == field {
@@ -94,7 +94,7 @@ extension FormView {
         problem = Words.sentence(message)
     }
 
-    /// - Parameter subject: The field with the name of what the form makes.
+    /// - Parameter subject: The field that shows refusals about the name of the new object.
     mutating func note(_ refusal: TenancyRefusal, subject: String = "name") {
         switch refusal {
         case .invalid(let field, let message, let validValue):

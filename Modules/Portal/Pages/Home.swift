@@ -2,7 +2,7 @@
 
 internal import Governance
 
-/// What needs the account, and the way to the first event for those who have not sent one.
+/// The home page: what waits for the account's decision and, for new users, the steps to a first event.
 struct HomeView: Sendable {
     struct Steps: Sendable {
         let isFirstVisit: Bool
@@ -13,7 +13,7 @@ struct HomeView: Sendable {
         let step, meaning: String
         var isDone = false
         var isNext = false
-        /// What the button says; nil where it is not the step's turn.
+        /// The button's label; nil unless this is the next step.
         var action: String?
         var href: String
     }
@@ -30,7 +30,7 @@ struct HomeView: Sendable {
 }
 
 extension HomeView.Steps {
-    /// - Parameter topic: To which the first event goes; nil before there is one.
+    /// - Parameter topic: The topic for the first event; nil if the team has no topic yet.
     init(hasTeam: Bool, hasKey: Bool, topic: String?) {
         var all = [
             HomeView.Step(
@@ -72,7 +72,7 @@ extension PortalPages {
             topics = try await service.topics(tenant: member.tenant, atMost: Self.topicsLookedAtMax).items
         }
         for topic in topics {
-            // What the cluster does not tell now is not asked of people.
+            // If the cluster does not answer, hide the steps rather than ask for an event that may exist.
             guard let environment = try? service.environment(topic.environment),
                 let live = try? await environment.topic(topic.name, readers: false), live.byteCount == 0
             else { return nil }

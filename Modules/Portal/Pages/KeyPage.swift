@@ -3,7 +3,7 @@
 internal import Governance
 internal import Transport
 
-/// What is shown once: the key of an application, and programs that use it.
+/// The key of an application and example programs that use it. It is shown only once.
 private struct KeyView: Sendable {
     struct Setting: Sendable {
         let setting, set: String

@@ -30,19 +30,19 @@ package struct PageTemplates: Sendable {
     }
 }
 
-/// What a template is written in, which decides how text becomes a part of it.
+/// The language of a template, which decides how inserted text is escaped.
 private enum Kind: CaseIterable, MustacheContentType {
     case page
     /// Code with double quotation marks around texts: Go, Java, Python, Swift.
     case code
-    /// Of a shell, with single quotation marks around texts.
+    /// A shell command, with single quotation marks around strings.
     case command
 
     func escapeText(_ text: String) -> String {
         var escaped = ""
         escaped.reserveCapacity(text.utf8.count)
-        // Scalar by scalar: a quotation mark with an accent on it ends a text for browsers and compilers, though Swift takes the two
-        // for one character.
+        // Escape by scalar: Swift treats a quotation mark with a combining accent as one character, but browsers and
+        // compilers still see the quotation mark.
         for scalar in text.unicodeScalars {
             if let replacement = replacement(of: scalar) {
                 escaped += replacement

@@ -6,7 +6,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
 
-/// The pages for people: everything outside `/api`. They show what `PortalService` knows, and have it do things.
+/// The HTML pages: every path outside `/api`. Like the API, they read and act through `PortalService`.
 struct PortalPages: Sendable {
     let service: PortalService
     let identity: Identity
@@ -62,7 +62,7 @@ struct PageView: Sendable {
     init(_ form: FormView, at place: Place) { self.init(form.heading, at: place, "form", form) }
 }
 
-/// What stands around every page.
+/// The header and frame that all pages share.
 private struct Layout: Sendable {
     struct Entry: Sendable {
         let label, href: String
@@ -74,7 +74,7 @@ private struct Layout: Sendable {
     var title: String
     var content: String
     var notice: String?
-    /// nil for somebody who has not signed in.
+    /// The user's name; nil before sign-in.
     var person: String?
     var isAccount = false
     var search = ""
@@ -91,7 +91,7 @@ private struct Layout: Sendable {
     }
 }
 
-/// What was just done, on the page that follows.
+/// A confirmation that the next page shows after a form was submitted.
 enum PageNotice: String, Sendable {
     case saved, removed, asked, revoked, approved, rejected, deleted
 
@@ -119,7 +119,7 @@ struct PageFile: Sendable {
         PageFile(path: "portal.js", type: "text/javascript; charset=utf-8", bytes: PackageResources.portal_js),
         PageFile(path: "icon.svg", type: "image/svg+xml", bytes: PackageResources.icon_svg),
     ]
-    /// Changes with the files, so that browsers may keep them.
+    /// A hash of the files. It is part of their URLs, so browsers may cache them indefinitely.
     static let version = String(Secret.hash(all.map { String(decoding: $0.bytes, as: UTF8.self) }.joined()).prefix(12))
 
     var response: Response {

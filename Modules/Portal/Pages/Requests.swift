@@ -55,12 +55,12 @@ private struct RequestView: Sendable {
     var actions: [ActionView] = []
 }
 
-/// Something that is not done by one click: it says first what will happen.
+/// An action that explains its consequence before the user confirms it.
 struct ActionView: Sendable {
     let csrf, does, consequence, button, href: String
     var isDanger = false
     var fields: [FormField] = []
-    /// Tells a browser that remembers passwords whose it is.
+    /// Tells the browser's password manager which account the password belongs to.
     var username: String?
 }
 

@@ -6,34 +6,34 @@ internal import Hummingbird
 internal import NIOCore
 internal import Transport
 
-/// Somebody who has signed in, and what the browser asked.
+/// A page request of a signed-in user.
 struct Visit: Sendable {
     let session: Session
-    /// Of the query, and of the form that was sent.
+    /// The values of the submitted form and of the query.
     let values: FormValues
     /// Numeric address of the client.
     let host: String
     fileprivate let parameters: Parameters
 
     var account: Account { session.account }
-    /// Whether the form only wants to know what would happen.
+    /// Whether the browser asks for a preview, which must change nothing.
     var isPreview: Bool { values.isPreview }
-    /// The cluster that is meant; nil: the first.
+    /// The environment that the request names; nil for the default one.
     var environment: String? { values.filled("environment") }
 
-    /// A part of the address.
+    /// The value of a path parameter.
     func part(_ name: String) throws -> String { try parameters.require(name) }
 }
 
 enum PageAnswer: Sendable {
     case page(PageView)
-    /// What a form did can be seen there.
+    /// Redirects to the page that shows the result of a form.
     case seeOther(String, PageNotice? = nil)
     /// A part of a page, for its script.
     case part(String)
 }
 
-/// Pages for those who have signed in. Others do that first, and then come back.
+/// Registers routes that need a session. Other visitors are sent to the sign-in page and back.
 struct SignedInRoutes {
     let router: Router<PortalContext>
     let pages: PortalPages
@@ -50,7 +50,7 @@ struct SignedInRoutes {
         }
     }
 
-    /// - Parameter act: Does what a form asks for. Only forms of this browser's own pages get so far.
+    /// - Parameter act: Handles the form. It is called only after the CSRF check has passed.
     func post(_ path: String, _ act: @escaping @Sendable (Visit) async throws -> PageAnswer) {
         router.post(RouterPath(path)) { [pages] request, context -> Response in
             guard let session = try await pages.identity.signedIn(request) else { return .redirect(to: "/sign-in") }
@@ -64,7 +64,7 @@ struct SignedInRoutes {
     }
 }
 
-/// A form that does not come from a page that this browser got for this session.
+/// A form failed the CSRF check, usually because its page is from an earlier session.
 struct StaleForm: Error {}
 
 extension Request {
@@ -90,7 +90,7 @@ extension PortalPages {
         }
     }
 
-    /// Does what a form asks for, or shows it again with what stands against it.
+    /// Runs `act`, and shows the form again with the error if `act` is refused.
     func submit(
         _ form: FormView, at place: PageView.Place, subject: String = "name", _ act: () async throws -> PageAnswer
     ) async throws -> PageAnswer {

@@ -25,12 +25,12 @@ package struct Snippets: Sendable {
     ]
 
     let use: String
-    /// Names the choice of languages on its page.
+    /// The HTML id of this set of language tabs, unique on its page.
     let group: String
     package let snippets: [Snippet]
-    /// Whether its page shows it without being asked.
+    /// Whether the section is expanded when the page loads.
     var isOpen = true
-    /// nil where nobody waits for the first event.
+    /// nil unless the page waits for the first event.
     var arrival: ArrivalView?
 
     package init(to use: Use, _ topic: String, as client: ClientSettings) {
@@ -66,7 +66,7 @@ package struct ClientSettings: Sendable {
     }
 }
 
-/// What the snippets leave open.
+/// The values that the snippet templates insert.
 private struct Blanks: Sendable {
     struct Setting: Sendable {
         let name, value: String
@@ -77,12 +77,12 @@ private struct Blanks: Sendable {
 
     let topic, user, rpc: String
     let password: String?
-    /// As librdkafka calls them, without the password.
+    /// The settings by librdkafka's names, without the password.
     let settings: [Setting]
     /// Without user and password.
     let javaSettings: [Setting]
     let rpcUsesTLS: Bool
-    /// For the RPC; nil: whom the system trusts.
+    /// The CA file for the RPC connection; nil to use the system's trust store.
     let rpcTrustFile: String?
 
     init(topic: String, _ client: ClientSettings) {

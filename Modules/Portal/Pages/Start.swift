@@ -51,7 +51,7 @@ extension PortalPages {
             try plan.outlook(in: rows, environment: environment.name, for: visit.account)
         }
         var isClean = outlook.refusals.isEmpty
-        // Nobody is told off for what is not filled in yet.
+        // A preview shows no errors for fields that are still empty.
         for (field, refusal) in outlook.refusals where !visit.isPreview || visit.values.filled(field) != nil {
             form.note(refusal, subject: field)
         }
@@ -101,11 +101,11 @@ private struct StartPlan: Sendable {
         /// By the field that they are about.
         var refusals: [String: TenancyRefusal] = [:]
         var makesTeam = false
-        /// As it would be; nil where the team has it already.
+        /// The topic that would be created; nil if the team has it already.
         var topic: OwnedTopic?
     }
 
-    /// Decides on all three as if they were made, one after the other.
+    /// Simulates creating the team, the topic and the application, in that order, and stores nothing.
     func outlook(in rows: StoredRows, environment: String, for account: Account) throws -> Outlook {
         var draft = Draft(rows, at: .now)
         var outlook = Outlook()

@@ -17,7 +17,7 @@ private struct TeamView: Sendable {
     }
 
     struct Webhooks: Sendable {
-        /// The secret of the one that was just made.
+        /// The signing secret of the webhook that was just created.
         let fresh: String?
         let hooks: [Hook]
         let newHook: FormField
@@ -25,7 +25,7 @@ private struct TeamView: Sendable {
 
     let csrf, team, about, topicsHref, membersHref, webhooksHref: String
     let members: [Person]
-    /// Empty for those who may not add anybody.
+    /// Empty if the account may not add members.
     var invitation: [FormField] = []
     var webhooks: Webhooks?
     var actions: [ActionView] = []

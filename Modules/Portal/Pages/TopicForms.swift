@@ -3,7 +3,7 @@
 internal import Governance
 internal import Primitives
 
-// What people ask for a topic.
+// The forms that create a topic, edit it, and ask for access to it.
 extension PortalPages {
     // MARK: A new topic
 
@@ -64,7 +64,7 @@ extension PortalPages {
         }
     }
 
-    // MARK: An existing one
+    // MARK: Editing a topic
 
     func topicEditForm(_ visit: Visit) async throws -> FormView {
         let view = try await service.topic(try visit.part("topic"), in: visit.environment, for: visit.account)
@@ -144,7 +144,7 @@ extension PortalPages {
         let form = try await accessForm(visit)
         return try await submit(form, at: .topics, subject: "application") {
             let expiry = try visit.values.filled("expires").map { day in
-                // The whole day still belongs to it.
+                // The access lasts until the end of that day.
                 guard let end = Moment("\(day)T23:59:59Z") else {
                     throw TenancyRefusal.invalid(field: "expires", "is not a date", validValue: "")
                 }
@@ -182,10 +182,10 @@ extension TopicPlan {
 }
 
 extension TopicViolation {
-    /// The rule alone: the form shows the topic's name, and the policy's tells nothing here.
+    /// The message without its leading topic and policy names, which add nothing beside a form's field.
     var advice: String { message.split(separator: "': ", maxSplits: 1).last.map { String($0) } ?? message }
 
-    /// What the form's field could have instead. It counts days where the cluster counts milliseconds.
+    /// The value to suggest in the form, whose retention field is in days.
     fileprivate var remedy: String {
         guard field == "retention.ms" else { return validValue }
         return validValue.hasSuffix("d") ? String(validValue.dropLast()) : ""

@@ -34,10 +34,10 @@ private struct TopicPage: Sendable {
     let tags: [String]
     var editHref: String?
     var accessHref: String?
-    /// Why the cluster does not have it as it should be.
+    /// Why the cluster does not match the topic's row yet.
     var trouble: String?
     var facts: [Fact] = []
-    /// Whether the account sees who reads.
+    /// Whether the account is a member of the owner, and so may see the topic's readers.
     let isOurs: Bool
     var readers: [Reader] = []
     var grants: [Grant] = []
@@ -52,14 +52,14 @@ private struct TopicPage: Sendable {
 /// Whether the first event of a topic is there.
 struct ArrivalView: Sendable {
     let isThere: Bool
-    /// What its record says.
+    /// The beginning of the record's value.
     let event: String
-    /// Where to ask again, and where to look.
+    /// The address that the script polls, and that of the topic's page.
     let arrivalHref, topicHref: String
 }
 
 extension PortalPages {
-    /// After which a reader is called late.
+    /// The time lag from which a group is highlighted as late.
     private static let lateMilliseconds: Int64 = 300_000
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
@@ -124,7 +124,7 @@ extension PortalPages {
         ]
     }
 
-    /// For a program of the account that may use the topic, if there is one.
+    /// Example programs for the first of the account's applications that may use the topic; empty if none may.
     private func snippets(for view: TopicView, _ visit: Visit) async throws -> [Snippets] {
         let environment = try service.environment(view.topic.environment)
         let name = view.topic.name

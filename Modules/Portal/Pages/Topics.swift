@@ -71,7 +71,7 @@ extension PortalPages {
             owner: topic.name.hasPrefix("\(owner).") ? nil : owner, tags: tags(topic))
     }
 
-    /// Where a topic's page is. The first cluster need not be named.
+    /// The address of a topic's page. It names the environment unless that is the default one.
     func href(_ topic: OwnedTopic) -> String { href("/topics/\(topic.name)", in: topic.environment) }
 
     func href(_ path: String, in environment: String) -> String {
@@ -82,12 +82,12 @@ extension PortalPages {
         tags(in: topic.environment) + (topic.classification.tag.map { [$0] } ?? [])
     }
 
-    /// Names a cluster where there are several.
+    /// A tag with the environment's name, if the portal has more than one.
     func tags(in environment: String) -> [String] { service.environments.count > 1 ? [environment] : [] }
 }
 
 extension OwnedTopic.Classification {
-    /// nil for what is usual.
+    /// nil for the default classification, which gets no tag.
     fileprivate var tag: String? {
         switch self {
         case .open: "open"

@@ -4,7 +4,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 
-/// Shows people why they do not get what they asked for. Programs are told by the API itself.
+/// Turns errors of page routes into error pages. The API has its own middleware.
 struct TroublePages: RouterMiddleware {
     typealias Context = PortalContext
 
@@ -32,7 +32,7 @@ struct TroublePages: RouterMiddleware {
         do {
             return try await pages.response(page, for: session, status: status)
         } catch {
-            // Without the rows there is no menu.
+            // The menu needs the store, which may be the very thing that failed.
             return try await pages.response(page, for: nil, status: status)
         }
     }

@@ -3,7 +3,7 @@
 internal import FoundationEssentials
 internal import Primitives
 
-/// A moment as people say it, and exactly.
+/// A time in relative words ("3 hours ago") and in exact form.
 struct TimeText: Sendable {
     let moment: String
     let exact: String
@@ -38,7 +38,7 @@ package enum Words {
         return "\(parts[2]) \(months[parts[1] - 1]) \(parts[0])"
     }
 
-    /// `3 hours`: whole units of the largest kind of which there are two, or exactly one.
+    /// For example `3 hours`. Uses the largest unit that fits at least twice or exactly once, rounded down.
     package static func duration(milliseconds: Int64) -> String {
         let units: [(name: String, milliseconds: Int64)] = [
             ("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", 1_000),
@@ -69,7 +69,7 @@ package enum Words {
             ? "\((tenths + 5) / 10) \(units[unit])" : "\(tenths / 10).\(tenths % 10) \(units[unit])"
     }
 
-    /// What a rule or a refusal says, as a sentence. What the API calls a tenant is a team here.
+    /// Turns a refusal's message into a sentence. The pages say "team" where the API says "tenant".
     package static func sentence(_ text: String) -> String {
         let text = text.replacing("tenant '", with: "team '")
         guard let first = text.first else { return "" }

@@ -5,9 +5,10 @@ internal import Governance
 internal import Primitives
 internal import Synchronization
 
-/// What a client says about its change, beside what it wants to change: that it is to be done once, or only to what it has seen.
+/// The conditions that a client puts on a change: apply it only once (`Idempotency-Key`), or only to the version that
+/// the client has read (`If-Match`).
 ///
-/// The first change of a request is the decision on it; the others note how far the cluster has followed.
+/// They apply to a request's first write, which is the decision. Later writes only record provisioning progress.
 final class ChangeTerms: Sendable {
     typealias Decision<Answer> = @Sendable (inout Draft<StoredRows>) throws -> Answer
 
@@ -16,7 +17,7 @@ final class ChangeTerms: Sendable {
     private let isUsed = Atomic(false)
 
     /// - Parameters:
-    ///   - key: nil: the request is done as often as it comes.
+    ///   - key: nil if the client sent none; then every repetition of the request is applied.
     ///   - check: Throws when the rows are not what the client has seen.
     init(key: RequestKey? = nil, check: @escaping Decision<Void> = { _ in }) {
         self.key = key
@@ -31,7 +32,7 @@ final class ChangeTerms: Sendable {
         }
     }
 
-    /// The decision under these terms; nil for a change that is no decision.
+    /// Wraps `decide` in these conditions; nil for every write after the request's first.
     func applied<Answer: Sendable>(to decide: @escaping Decision<Answer>) -> Decision<Answer>? {
         guard !isUsed.exchange(true, ordering: .relaxed) else { return nil }
         return { [key, check] draft in
@@ -44,7 +45,7 @@ final class ChangeTerms: Sendable {
     }
 }
 
-/// The row is another one than the client has seen: 412.
+/// The row changed after the client read it. Reported as status 412.
 struct StaleVersion: Error {}
 
 /// Two different requests came with one key: 422.
@@ -60,14 +61,14 @@ struct RequestKey: Sendable {
 
     /// - Parameters:
     ///   - key: Chosen by the client; each account has its own.
-    ///   - request: All that the request says.
+    ///   - request: The method, URI and body.
     init(_ key: String, of account: Account, request: [UInt8]) {
         id = Secret.hash("\(account.email) \(key)")
         self.account = account.email
         fingerprint = Secret.hash(request)
     }
 
-    /// What the request has led to before; nil if it comes for the first time, or has led to something else.
+    /// The stored result of the first attempt; nil if there was none, or if its result has another type.
     func answer<Answer>(_ type: Answer.Type, in rows: some Rows) throws -> Answer? {
         guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: .now) else { return nil }
         guard done.fingerprint == fingerprint else { throw ReusedKey() }
@@ -76,7 +77,7 @@ struct RequestKey: Sendable {
         return try JSONDecoder().decode(type, from: Data(text.utf8)) as? Answer
     }
 
-    /// Notes the answer of the decision, which has no password: that is made afterwards.
+    /// Stores the result of the decision. It contains no password, because passwords are generated afterwards.
     fileprivate func note<Answer>(_ answer: Answer, in draft: inout Draft<StoredRows>) throws {
         for old in try draft.all(KeyedRequest.self, where: "account", is: account) where old.isOver(at: draft.now) {
             draft.delete(old)
@@ -104,7 +105,7 @@ struct RequestKey: Sendable {
 }
 
 extension Governance.Row {
-    /// Differs for rows that differ.
+    /// A hash of the row's content, used as its ETag.
     func version() throws -> String {
         String(Secret.hash(Array(try json())).prefix(16))
     }

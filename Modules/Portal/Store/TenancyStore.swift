@@ -8,7 +8,7 @@ package import Tables
 /// The rows of the portal: accounts, tenants, topics, requests.
 package struct TenancyStore: Sendable {
     let table: Table
-    /// What the client of this request says about its change; nil: nothing.
+    /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
     var terms: ChangeTerms?
 
     package init(table: Table) { self.table = table }
@@ -27,7 +27,7 @@ package struct TenancyStore: Sendable {
         try await table.read { try body(StoredRows(rows: $0)) }
     }
 
-    /// Decides on the rows as they are and writes what the decision changes: all of it or nothing.
+    /// Runs `decide` on the current rows and writes its changes atomically.
     package func change<Answer: Sendable>(
         _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer
     ) async throws -> Answer {
@@ -69,7 +69,7 @@ package struct StoredRows: Rows {
             .map { try Self.decode(type, $0) }
     }
 
-    /// Rows in which every word of a text begins some word, those that are called so first.
+    /// Rows that contain a word starting with each word of `text`. Matches in the name come first.
     package func search<R: Row>(
         _ type: R.Type, _ text: String, where filter: (member: String, value: String)? = nil, from start: Int = 0,
         atMost count: Int

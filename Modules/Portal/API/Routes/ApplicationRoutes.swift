@@ -70,7 +70,7 @@ private struct NewApplication: APIBody {
     static let rules: [String: JSONValue] = ["name": .name]
 }
 
-/// The password is in no later answer.
+/// Only this response contains the password.
 private struct ApplicationKey: APIBody {
     var name, principal: String
     /// What a Kafka client needs, by Kafka's names.

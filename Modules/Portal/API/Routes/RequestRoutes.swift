@@ -56,7 +56,7 @@ private struct AccessWish: APIBody {
     /// `tenant.name`.
     var application: String
     var operation: TopicAccess.Operation
-    /// For those who decide.
+    /// Shown to the people who decide on the request.
     var purpose: String
     /// nil: until it is revoked.
     var expires: Moment?
@@ -86,12 +86,12 @@ extension ApprovalRequest.State: Choice {}
 
 private struct RequestView: APIBody {
     var id: String
-    /// The id again, as the answer calls it that somebody who asked got.
+    /// The same as `id`, under the name that the response to creating a request uses.
     var request: String
     var environment: String
     var state: ApprovalRequest.State
     var topic: String
-    /// That is to get access; absent where somebody asks for a topic.
+    /// The application that is to get access; absent in a request for a topic.
     var application: String?
     var operation: TopicAccess.Operation?
     var expires: Moment?
@@ -99,7 +99,7 @@ private struct RequestView: APIBody {
     var violations: [String]?
     var tenant, purpose, createdBy: String
     var createdAt: Moment
-    /// Whether it waits for my decision.
+    /// Whether the request waits for the caller's decision.
     var awaitsMe: Bool
     var decidedBy: String?
     var decidedAt: Moment?

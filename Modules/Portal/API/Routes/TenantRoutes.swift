@@ -133,7 +133,7 @@ extension TenantView {
     }
 }
 
-/// Of each application at each broker; what is absent has no limit.
+/// Byte rates per application and broker. An absent rate is unlimited.
 private struct Quota: APIBody {
     var producedBytesPerSecond, consumedBytesPerSecond: Int64?
     static let example = Quota(producedBytesPerSecond: 10_485_760, consumedBytesPerSecond: 20_971_520)
@@ -166,7 +166,7 @@ private struct WebhookView: APIBody {
     static let schemaName = "Webhook"
 }
 
-/// The secret, by which messages are signed, is in no later answer.
+/// Only this response contains the secret that signs the messages.
 private struct CreatedWebhook: APIBody {
     var id, url, secret: String
     static let example = CreatedWebhook(id: "fJ2bx7Kq", url: "https://example.com/hooks", secret: "x7Kq…")

@@ -108,7 +108,7 @@ extension PortalAPI {
 }
 
 private struct NewTopic: APIBody {
-    /// With or without the tenant's name before it.
+    /// The tenant's prefix is optional.
     var name: String
     /// nil takes the cluster's default.
     var partitions: Int32?
@@ -153,7 +153,7 @@ private struct AskedTopic: APIBody {
 }
 
 private struct TopicCheck: APIBody {
-    /// None: it would be created at once.
+    /// Empty if the request breaks no rule.
     var violations: [ViolationView]
     static let example = TopicCheck(violations: [.example])
 }
@@ -176,13 +176,13 @@ extension ViolationView {
     }
 }
 
-/// What is absent stays as it is.
+/// Absent members are left unchanged.
 private struct TopicChange: APIBody {
     var description: String?
     var classification: OwnedTopic.Classification?
-    /// Members of JSON records whose values nobody sees here.
+    /// Members of JSON records whose values the portal hides.
     var maskedFields: [String]?
-    /// More than there are.
+    /// Must be higher than the current count.
     var partitions: Int32?
     /// Only those to change; an empty value takes the cluster's default.
     var settings: [String: SettingText]?
@@ -231,11 +231,11 @@ private struct TopicDetails: APIBody {
     var maskedFields: [String]
     var environment: String
     var state: ProvisioningState
-    /// Mine in the tenant that owns it; absent: none.
+    /// The caller's role in the owning tenant; absent if the caller is not a member.
     var role: TenantRole?
-    /// As the cluster has it; absent while that does not answer.
+    /// The topic's state in the cluster; absent while the cluster does not answer.
     var live: LiveView?
-    /// Whom the owner has let in; for its members.
+    /// The access granted to other tenants. Empty unless the caller is a member of the owner.
     var access: [AccessView]
     static let example = TopicDetails(
         name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
@@ -257,7 +257,7 @@ extension TopicDetails {
 private struct LiveView: APIBody {
     var partitions, replicationFactor: Int
     var sizeBytes: Int64
-    /// Those that differ from the cluster's defaults.
+    /// Only the settings that the topic overrides.
     var settings: [String: String]
     /// Absent: records stay for ever.
     var retentionMilliseconds: Int64?
@@ -294,7 +294,7 @@ extension GroupView {
 private struct AccessView: APIBody {
     var application: String
     var operation: TopicAccess.Operation
-    /// By which it can be revoked.
+    /// The id of the request that granted the access. Revoking that request ends the access.
     var request: String
     var expires: Moment?
     static let example = AccessView(
