@@ -128,6 +128,14 @@ let package = Package(
             exclude: ["MyelinClient.docc"]),
         module("RegistryClient", ["Primitives", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient"]),
 
+        // The schema registry's REST API.
+        module(
+            "RegistryServer",
+            [
+                "Primitives", "RecordBatch", "ClusterSecurity", "SchemaRegistry", "WireProtocol", "Transport",
+                "AdminClient", "MyelinClient",
+            ]),
+
         // The portal.
         module(
             "Tables",
@@ -151,6 +159,7 @@ let package = Package(
             name: "Composition",
             dependencies: [
                 "BrokerNode", "CShims", "ControllerNode", "Coordinator", "ClusterSecurity", "Telemetry", "Transport",
+                "RegistryServer", "WireProtocol",
                 logging,
                 arguments, yaml,
             ],

@@ -14,6 +14,7 @@ package struct BrokerServer: Server {
     private let node: BrokerNode
     private let rpc: RPCServer
     private let endpoint: AdminEndpoint
+    private let registry: BrokerRegistry
     /// What else the process serves.
     private var companion: (any Server)?
 
@@ -29,7 +30,7 @@ package struct BrokerServer: Server {
         let threadCount = settings[.numNetworkThreads] ?? ShardLoopGroup.processorCount
         let process = ServerProcess(log: log, threadCount: threadCount, credentials: security.credentials)
         try await process.run { group, failed in
-            var server = try await start(settings, dataDirectory, on: group, security.server, log: log, failed: failed)
+            var server = try await start(settings, dataDirectory, on: group, security, log: log, failed: failed)
             if let policy = settings.accessPolicy, !policy.superUsers.contains(.anonymous),
                 settings[.rpcEncryption] != .required, !server.rpc.address.isLoopback
             {
@@ -50,7 +51,7 @@ package struct BrokerServer: Server {
     ///
     /// - Parameter failed: Called when the cluster refuses the broker later.
     private static func start(
-        _ settings: BrokerSettings, _ dataDirectory: String, on group: ShardLoopGroup, _ security: RPCServerSecurity,
+        _ settings: BrokerSettings, _ dataDirectory: String, on group: ShardLoopGroup, _ security: NodeSecurity,
         log: ProcessLog, failed: @escaping @Sendable (any Error) -> Void
     ) async throws -> BrokerServer {
         let node = try await BrokerNode.start(
@@ -58,21 +59,24 @@ package struct BrokerServer: Server {
         do {
             let host = node.kafkaAddress.host
             let rpc = try await node.startAdminServer(
-                host: host, port: settings[.rpcPort], on: group, security: security, process: log.facts,
+                host: host, port: settings[.rpcPort], on: group, security: security.server, process: log.facts,
                 connectionLimits: rpcLimits(settings, shardCount: group.loops.count),
                 onStopRequest: { kill(getpid(), SIGTERM) })
             let endpoint = try await AdminEndpoint.start(
                 for: node, host: host, port: settings[.adminPort], process: log.facts)
+            let registry = try await BrokerRegistry(
+                of: node, rpc: rpc.address, settings, credentials: security.credentials, log: log)
             try await node.join(rpc: rpc.address, expelled: failed)
+            await registry.follow()
             let kafka = node.kafkaAddresses.map { "\($0)" }.joined(separator: ",")
             log.logger.info(
                 "node \(node.nodeID) of cluster \(node.clusterID) is ready",
                 metadata: [
                     "kafka": "\(kafka)", "rpc": "\(rpc.address)", "admin": "\(endpoint.address)",
-                    "data": "\(dataDirectory)", "disk": "\(node.diskMechanism)",
+                    "registry": "\(registry.url)", "data": "\(dataDirectory)", "disk": "\(node.diskMechanism)",
                     "descriptors": "\(DescriptorLimit.current)",
                 ])
-            return BrokerServer(node: node, rpc: rpc, endpoint: endpoint)
+            return BrokerServer(node: node, rpc: rpc, endpoint: endpoint, registry: registry)
         } catch {
             await node.stop()
             throw error
@@ -93,6 +97,7 @@ package struct BrokerServer: Server {
     package func stop() async {
         await companion?.stop()
         await node.leave()
+        await registry.stop()
         await endpoint.shutDown()
         await rpc.drain(withinMilliseconds: 2_000)
         await node.stop()

@@ -13,7 +13,7 @@ import Transport
 struct Standalone: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "myelin-standalone",
-        abstract: "Runs a whole Myelin in one process: broker, controller, portal and metrics.",
+        abstract: "Runs a whole Myelin in one process: broker, controller, schema registry, portal and metrics.",
         discussion: """
             Any Kafka client connects to the Kafka port; the myelin tool connects to the RPC port.
 
@@ -52,8 +52,10 @@ struct Standalone: AsyncParsableCommand {
             valueName: "port"))
     var loginPort: UInt16?
 
-    // Scripts name the ports of every role; this one is not served yet.
-    @Option(help: .hidden) var registryPort: UInt16?
+    @Option(
+        help: ArgumentHelp(
+            "Port for the schema registry (default: 8081, or any free one where that is taken).", valueName: "port"))
+    var registryPort: UInt16?
 
     @OptionGroup var options: SettingOptions
 
@@ -104,6 +106,7 @@ struct Standalone: AsyncParsableCommand {
         if let data { flags["log.dirs"] = data }
         if let rpcPort { flags["myelin.rpc.port"] = String(rpcPort) }
         if let adminPort { flags["myelin.admin.port"] = String(adminPort) }
+        if let registryPort { flags["myelin.registry.port"] = String(registryPort) }
         if let portalPort { flags["myelin.portal.port"] = String(portalPort) }
         if kafkaPort != nil, flags["listeners"] != nil {
             throw UsageError("--kafka-port and --set listeners are both given: name the port in listeners")

@@ -30,6 +30,7 @@ package struct BrokerIdentity: Sendable {
     let rates = RateTable()
     /// What clients told of themselves; one board for all shards.
     let clientMetrics = ClientMetricsBoard()
+    let httpLogins = RecentLogins()
     /// The schema registry of this process, once it has started.
     let registry = SchemaRegistrySlot()
 

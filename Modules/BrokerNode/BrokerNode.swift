@@ -119,7 +119,7 @@ public final class BrokerNode: Sendable {
         try await shards.run(on: BrokerShard.controllerShard) { shard in
             shard.membership?.expelled = { expelled(.registrationRefused($0.description)) }
         }
-        let host = identity.settings[.rpcAdvertisedHost] ?? reachableHost(address.host)
+        let host = advertisedRPCAddress(of: address).host
         try await shards.join(rpc: RPCEndpoint(host: host, port: UInt16(address.port)))
         do { for listener in listeners { try await listener.open() } } catch { throw StartFailure.listener(error) }
         // Before, the logs are not known yet that there are to read.

@@ -248,22 +248,7 @@ public actor Table {
 
     /// Another process may do the same at the same time.
     private func createTopic() async throws {
-        let brokerCount = try await admin.clusterInfo().brokers.filter { !$0.isFenced }.count
-        let replicaCount = Int16(clamping: max(1, min(3, brokerCount)))
-        let configs = [
-            "cleanup.policy": "compact", "delete.retention.ms": "86400000",
-            "min.insync.replicas": replicaCount == 3 ? "2" : "1",
-        ]
-        let topic = Admin.NewTopic.with {
-            ($0.name, $0.partitionCount, $0.replicationFactor) = (settings.topic, 1, replicaCount)
-            $0.configs = configs.sorted { $0.key < $1.key }.map { name, value in
-                .with { ($0.name, $0.value) = (name, value) }
-            }
-        }
-        // What teams may do has no bearing on the platform's own topic.
-        for outcome in try await admin.createTopics([topic], ignoresPolicies: true) {
-            if let error = outcome.error, error.code != .alreadyExists { throw error }
-        }
+        try await admin.createStateTopic(settings.topic, configs: ["delete.retention.ms": "86400000"])
         hasTopic = true
     }
 

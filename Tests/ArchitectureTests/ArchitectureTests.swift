@@ -41,6 +41,10 @@ private let allowed: [String: Set<String>] = [
     "AdminClient": ["Primitives", "ClusterSecurity", "WireProtocol", "Transport"],
     "MyelinClient": ["Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "Transport"],
     "RegistryClient": ["Primitives", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient"],
+    "RegistryServer": [
+        "Primitives", "RecordBatch", "ClusterSecurity", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient",
+        "MyelinClient",
+    ],
     "Tables": [
         "Primitives", "RecordBatch", "WireProtocol", "AdminClient", "MyelinClient", "GRDB", "FoundationEssentials",
     ],

@@ -38,7 +38,7 @@ class Node:
     def __init__(self, data=None, settings=None, arguments=None, wrapper=None, environment=None):
         self.owns_data = data is None
         self.data = Path(data or tempfile.mkdtemp(prefix="myelin-test-"))
-        self.kafka_port, self.rpc_port, self.admin_port, self.portal_port = free_ports(4)
+        self.kafka_port, self.rpc_port, self.admin_port, self.portal_port, self.registry_port = free_ports(5)
         self.settings = dict(settings or {})
         self.arguments = list(arguments or [])
         self.wrapper = list(wrapper or [])
@@ -55,6 +55,10 @@ class Node:
     def cluster(self):
         return f"127.0.0.1:{self.rpc_port}"
 
+    @property
+    def registry(self):
+        return f"http://127.0.0.1:{self.registry_port}"
+
     def command(self):
         settings = [f"--set={key}={value}" for key, value in self.settings.items()]
         # The port stands in one of the two only.
@@ -62,7 +66,7 @@ class Node:
         return [
             *self.wrapper, str(BINARIES / "myelin-standalone"), "--data", str(self.data), *kafka,
             "--rpc-port", str(self.rpc_port), "--admin-port", str(self.admin_port), "--portal-port", str(self.portal_port),
-            *settings, *self.arguments,
+            "--registry-port", str(self.registry_port), *settings, *self.arguments,
         ]
 
     def start(self, seconds=30):

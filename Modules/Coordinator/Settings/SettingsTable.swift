@@ -20,7 +20,7 @@ public struct SettingsTable: Sendable {
     /// Settings of brokers.
     public static let broker = SettingsTable(
         nodeSettings + networkSettings + clusterSettings + logSettings + cleanerSettings + topicDefaultSettings
-            + groupSettings + transactionSettings + securitySettings + portalSettings)
+            + groupSettings + transactionSettings + securitySettings + registrySettings + portalSettings)
 
     /// Settings of topics.
     public static let topic = SettingsTable(topicSettings)

@@ -24,8 +24,12 @@ public struct AvroSchema: Schema {
 
     public var normalizedText: String { text(isNormalized: true) }
 
-    private func text(isNormalized: Bool) -> String {
-        var writer = AvroSchemaWriter(definitions, isNormalized: isNormalized, knownCount: referencedCount)
+    /// The canonical text with the types of its references written into it.
+    public var selfContainedText: String { text(isNormalized: false, isSelfContained: true) }
+
+    private func text(isNormalized: Bool, isSelfContained: Bool = false) -> String {
+        var writer = AvroSchemaWriter(
+            definitions, isNormalized: isNormalized, knownCount: isSelfContained ? 0 : referencedCount)
         return writer.document(of: type, in: "").text
     }
 

@@ -142,7 +142,7 @@ public struct RegistryImage: Sendable {
 
 extension SubjectName {
     /// Whether this is `subject` itself, its context, or the global context.
-    func covers(_ subject: SubjectName) -> Bool {
+    public func covers(_ subject: SubjectName) -> Bool {
         self == subject || isContext && (context == subject.context || context == .global)
     }
 }

@@ -22,6 +22,9 @@ public struct RegistryRefusal: Error, Hashable, Sendable, CustomStringConvertibl
 extension RegistryRefusal {
     public static let subjectNotFoundCode = 40401
     public static let incompatibleCode = 40901
+    public static let invalidSchemaCode = 42201
+
+    public static func denied(_ reason: String) -> Self { Self(code: 40301, reason) }
 
     public static func subjectNotFound(_ subject: SubjectName) -> Self {
         Self(code: subjectNotFoundCode, "Subject '\(subject)' not found.")
@@ -70,7 +73,7 @@ extension RegistryRefusal {
     }
 
     public static func invalidSchema(_ reason: some CustomStringConvertible) -> Self {
-        Self(code: 42201, "Invalid schema: \(reason)")
+        Self(code: invalidSchemaCode, "Invalid schema: \(reason)")
     }
 
     public static func invalidVersion(_ text: String) -> Self {

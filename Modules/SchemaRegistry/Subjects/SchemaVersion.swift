@@ -61,7 +61,10 @@ public final class SchemaVersion: Sendable {
     public var subject: SubjectName { key.subject }
     public var number: Int32 { key.number }
 
-    public var json: JSONValue {
+    public var json: JSONValue { json(showing: definition) }
+
+    /// - Parameter definition: Its own in another form, such as the text of a Protobuf schema in base64.
+    public func json(showing definition: SchemaDefinition) -> JSONValue {
         let name: JSONValue = [
             "subject": .string(subject.rawValue), "version": JSONValue(number), "id": JSONValue(id.rawValue),
             "guid": .string(guid.description),

@@ -22,6 +22,8 @@ HOSTS = {"broker": 0, "controller": 100, "portal": 200}
 ROLES = tuple(COUNT_MAX)
 # From the Kafka port of a broker to where applications of a portal log in, if nobody else has to.
 LOGIN_PORT = 50
+# From the Kafka port of a broker to its schema registry.
+REGISTRY_PORT = 150
 # With one of these, clients are somebody already, and may have rules.
 ACCESS_SETTINGS = {"listeners", "authorizer.class.name", "super.users", "ssl.client.auth", "myelin.rpc.tls", "myelin.admin.tls"}
 # The administrator of a secure cluster: the owner of a certificate, and the user with a password.
@@ -73,6 +75,10 @@ class Node:
     def kafka(self):
         return f"{self.host}:{self.kafka_port}"
 
+    @property
+    def registry_port(self):
+        return None if self.kafka_port is None else self.kafka_port + REGISTRY_PORT
+
 
 @dataclass
 class Cluster:
@@ -111,8 +117,7 @@ class Cluster:
         write_whole(self.file(self.directory), json.dumps(content, indent=2) + "\n")
         write_whole(self.directory / "bootstrap", self.bootstrap + "\n")
         write_whole(self.directory / "portal", self.portal + "\n" if self.portal else "")
-        # No process offers it yet.
-        write_whole(self.directory / "registry", "")
+        write_whole(self.directory / "registry", self.registry + "\n")
 
     def folder(self, node):
         return self.directory / f"{node.role}-{node.id}"
@@ -155,6 +160,12 @@ class Cluster:
     def portal(self):
         """Where browsers and the API's users begin; empty where there is no portal."""
         return ",".join(self.portal_of(node) for node in self.of("portal"))
+
+    @property
+    def registry(self):
+        """The schema registries of all brokers, as schema.registry.url takes them."""
+        scheme = "https" if self.is_secure else "http"
+        return ",".join(f"{scheme}://{node.host}:{node.registry_port}" for node in self.of("broker"))
 
     def portal_of(self, node):
         return f"{'https' if self.is_secure else 'http'}://{node.host}:{node.portal_port}"
@@ -232,6 +243,7 @@ class Cluster:
             settings["listeners"] = f"{'SASL_SSL' if self.is_secure else 'PLAINTEXT'}://{node.kafka}"
             if self.has_logins_beside:
                 settings["listeners"] += f",SASL_PLAINTEXT://{node.host}:{node.kafka_port + LOGIN_PORT}"
+            settings["myelin.registry.port"] = node.registry_port
             if node.rack:
                 settings["broker.rack"] = node.rack
             return settings | self.chosen_settings(node)

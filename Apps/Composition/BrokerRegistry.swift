@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import BrokerNode
+import ControllerNode
+import Coordinator
+import Logging
+public import RegistryServer
+import Transport
+import WireProtocol
+
+// The broker and the registry know each other only through these two ports.
+extension BrokerNode: RegistryHost {}
+extension RegistryService: SchemaRegistryPort {}
+
+/// The schema registry in a broker's process, with its HTTP port.
+struct BrokerRegistry: Server {
+    private static let portDefault = 8081
+
+    private let service: RegistryService
+    private let listener: RegistryListener?
+
+    /// Where clients reach it; empty without a port.
+    var url: String { service.url }
+
+    /// Opens the port and attaches the registry to its broker. `follow` begins to read.
+    init(
+        of node: BrokerNode, rpc: NetworkAddress, _ settings: BrokerSettings, credentials: RPCCredentials,
+        log: ProcessLog
+    ) async throws {
+        service = try RegistryService(
+            host: node, rpc: node.advertisedRPCAddress(of: rpc),
+            hello: .node(node.nodeID, role: .broker, clusterID: node.clusterID, wants: .broker),
+            credentials: credentials, version: Version.number
+        ) { log.events.notice("the schema registry \($0)", limitedBy: "registry") }
+        do {
+            listener = settings[.registryServesHTTP] ? try await Self.listen(for: service, node, settings, log) : nil
+        } catch {
+            await service.close()
+            throw error
+        }
+        node.attach(service)
+    }
+
+    /// Brokers that share a machine and name no port for their registries start all the same.
+    private static func listen(
+        for service: RegistryService, _ node: BrokerNode, _ settings: BrokerSettings, _ log: ProcessLog
+    ) async throws -> RegistryListener {
+        let terms = try node.httpTerms(besideListener: settings[.registryListener])
+        do {
+            return try await RegistryListener(for: service, port: settings[.registryPort] ?? portDefault, terms)
+        } catch {
+            guard settings[.registryPort] == nil else { throw error }
+            log.logger.notice("\(error): the schema registry takes a free port")
+            return try await RegistryListener(for: service, port: 0, terms)
+        }
+    }
+
+    /// To be called once the broker has joined its cluster: before, its metadata may lack `_schemas`.
+    func follow() async { await service.start() }
+
+    func stop() async {
+        await listener?.shutDown()
+        await service.close()
+    }
+}

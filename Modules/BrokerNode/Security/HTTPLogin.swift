@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import ClusterSecurity
+internal import Coordinator
+internal import Crypto
+internal import FoundationEssentials
+internal import Primitives
+internal import Synchronization
+public import Transport
+
+extension BrokerNode {
+    /// Who sent a request over HTTP, by its password, token or certificate; nil where the proof is wrong.
+    public func authenticate(_ request: HTTPRequest) async -> ClientIdentity? {
+        var client = ClientIdentity(host: request.host, listener: "HTTP")
+        if request.headers["authorization"] != nil, identity.settings.hasLogins {
+            guard let (message, mechanism) = request.login else { return nil }
+            let (anonymous, home) = (client, BrokerShard.controllerShard)
+            let user = await withCheckedContinuation { (done: CheckedContinuation<Principal?, Never>) in
+                shards.loops[home].execute { [shards] in
+                    shards[home].authenticate(message, by: mechanism, of: anonymous) { done.resume(returning: $0) }
+                }
+            }
+            guard let user else { return nil }
+            (client.principal, client.proof) = (user, .sasl(mechanism))
+        } else if let certificate = request.certificate {
+            let mapping = identity.settings[.principalMapping]
+            guard let user = mapping.principal(ofCertificate: certificate.name) else { return nil }
+            (client.principal, client.proof) = (user, .certificate)
+        }
+        return client
+    }
+}
+
+extension BrokerSettings {
+    /// False on a cluster that is open to all: there a password that a client sends anyway is ignored.
+    var hasLogins: Bool {
+        accessPolicy != nil
+            || self[.listeners].addresses.contains { self[.listenerProtocols][$0.name]?.demandsLogin == true }
+    }
+}
+
+extension BrokerShard {
+    fileprivate func authenticate(
+        _ message: [UInt8], by mechanism: SaslMechanism, of client: ClientIdentity,
+        then answer: @escaping @Sendable (Principal?) -> Void
+    ) {
+        let (proof, directory) = (SHA256.hash(data: message), image.security)
+        if let user = node.httpLogins.user(provedBy: proof, in: directory, at: now) { return answer(user) }
+        let isTaken = logins?.receive(message, by: SaslServer(mechanism, nonce: ""), for: self) { shard, checked in
+            guard case .loggedIn(let user, _, let milliseconds) = shard.judge(checked, by: mechanism, of: client) else {
+                shard.schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(nil) }
+                return
+            }
+            let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, RecentLogins.millisecondsMax))
+            shard.node.httpLogins.remember(user, provedBy: proof, in: directory, until: end)
+            answer(user)
+        }
+        if isTaken != true { answer(nil) }
+    }
+}
+
+/// Passwords and tokens that were right a moment ago. HTTP sends them with every request, and a check takes milliseconds.
+final class RecentLogins: Sendable {
+    static let millisecondsMax: Int64 = 600_000
+    /// Beyond it all are forgotten, and checked once more.
+    private static let countMax = 10_000
+
+    private struct Entry {
+        let user: Principal
+        /// As they were at the check: a changed or deleted password ends the login at once.
+        let credentials: [ScramCredential]
+        let end: Instant
+    }
+
+    private let entries = Mutex<[SHA256Digest: Entry]>([:])
+
+    fileprivate func user(provedBy proof: SHA256Digest, in directory: SecurityImage, at now: Instant) -> Principal? {
+        guard let entry = entries.withLock({ $0[proof] }), now < entry.end else { return nil }
+        return entry.credentials == directory.credentials(of: entry.user.name).map(\.credential) ? entry.user : nil
+    }
+
+    fileprivate func remember(
+        _ user: Principal, provedBy proof: SHA256Digest, in directory: SecurityImage, until end: Instant
+    ) {
+        let entry = Entry(user: user, credentials: directory.credentials(of: user.name).map(\.credential), end: end)
+        entries.withLock { entries in
+            if entries.count >= Self.countMax { entries.removeAll() }
+            entries[proof] = entry
+        }
+    }
+}
+
+extension HTTPRequest {
+    /// What `Authorization` says, as the SASL mechanism with the same proof has it.
+    fileprivate var login: (message: [UInt8], mechanism: SaslMechanism)? {
+        guard let words = headers["authorization"]?.split(separator: " ", maxSplits: 1), words.count == 2 else {
+            return nil
+        }
+        switch words[0].lowercased() {
+        case "basic":
+            guard let text = Data(base64Encoded: String(words[1])), let colon = text.firstIndex(of: UInt8(ascii: ":"))
+            else { return nil }
+            return ([0] + text[..<colon] + [0] + text[(colon + 1)...], .plain)
+        case "bearer": return (Array("n,,\u{1}auth=Bearer \(words[1])\u{1}\u{1}".utf8), .oauthBearer)
+        default: return nil
+        }
+    }
+}

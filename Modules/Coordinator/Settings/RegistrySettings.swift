@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Settings of the schema registry in each broker.
+let registrySettings: [SettingDefinition] = [
+    SettingDefinition(
+        "myelin.registry.port", .int, default: nil, .between(0, 65535),
+        meaning:
+            "Port for the schema registry's REST API; 0 takes any free one. Not set: 8081, or any free one where that is taken."
+    ),
+    SettingDefinition(
+        "myelin.registry.listener", .string, default: nil, .nonEmpty,
+        meaning:
+            "The Kafka listener whose address, TLS and demand for a login the registry's port shares. Not set: the first."
+    ),
+    SettingDefinition(
+        "myelin.registry.http.enable", .boolean, default: "true",
+        meaning:
+            "Whether the broker opens the registry's port. Validation, the myelin tool and the portal work without it."),
+]
+
+extension BrokerKey where Value == Int? {
+    public static var registryPort: Self { Self("myelin.registry.port") }
+}
+
+extension BrokerKey where Value == String? {
+    public static var registryListener: Self { Self("myelin.registry.listener") }
+}
+
+extension BrokerKey where Value == Bool {
+    public static var registryServesHTTP: Self { Self("myelin.registry.http.enable") }
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Primitives
+internal import SchemaRegistry
+internal import Transport
+
+/// One request of the REST API, as its route sees it.
+struct RegistryCall: Sendable {
+    let service: RegistryService
+    let access: SubjectAccess
+    let action: String
+    /// Of a path that begins with `/contexts/{context}`; nil for any other.
+    let pathContext: ContextName?
+    let parameters: [Substring: String]
+    let query: [(name: String, value: String)]
+    let bodyBytes: [UInt8]
+    let deadline = ContinuousClock.now + .milliseconds(SchemaLog.requestMilliseconds)
+
+    var context: ContextName { pathContext ?? .default }
+
+    // MARK: The registry
+
+    /// Has every change that was acknowledged before this request.
+    func image() async throws -> RegistryImage { try await service.log.latestImage(until: deadline) }
+
+    /// Decides a change, stores it, and writes it to the audit.
+    func change<Answer>(
+        _ subject: SubjectName, _ decide: @Sendable (RegistryImage) throws(RegistryRefusal) -> RegistryChange<Answer>
+    ) async throws -> Answer {
+        let change = try await service.log.change(until: deadline, decide)
+        if !change.records.isEmpty {
+            await service.host.audit(
+                action, by: access.client,
+                on: [subject.isContext ? "context:\(subject.context)" : "subject:\(subject)"],
+                .done, detail: change.records.prefix(3).map(\.summary).joined(separator: "; "))
+        }
+        return change.answer
+    }
+
+    // MARK: The path
+
+    /// The subject that the path names; its context where it names none.
+    var namedSubject: SubjectName { SubjectName(parameters["{subject}"] ?? "", in: context) }
+
+    /// The subject that the request is about, after its alias, once the client is known to have a right on it.
+    func subject(for operation: AccessOperation, in image: RegistryImage) throws(RegistryRefusal) -> SubjectName {
+        let subject = image.resolvingAlias(namedSubject)
+        try access.require(operation, subject)
+        return subject
+    }
+
+    /// The subject and, for a name without a context, its namesakes in the other contexts, where reads look next.
+    func namesakes(of subject: SubjectName, in image: RegistryImage) -> [SubjectName] {
+        subject.context == .default ? image.contexts.map { SubjectName(subject.name, in: $0) } : [subject]
+    }
+
+    func versionNumber() throws(RegistryRefusal) -> Int32 {
+        let text = parameters["{version}"] ?? ""
+        let number = text.lowercased() == "latest" ? SchemaVersion.latest : Int32(text)
+        guard let number, number > 0 || number == SchemaVersion.latest else { throw .invalidVersion(text) }
+        return number
+    }
+
+    // MARK: The query
+
+    subscript(name: String) -> String? { query.first { $0.name == name }?.value }
+
+    func values(_ name: String) -> [String] { query.filter { $0.name == name }.map(\.value) }
+
+    /// Confluent's Python client sends `True`.
+    func flag(_ name: String) -> Bool { self[name]?.lowercased() == "true" }
+
+    /// The part of a sorted list that `offset` and `limit` ask for. A limit below 1 means all.
+    func page<Item>(_ items: some Sequence<Item>, _ write: (Item) throws -> JSONValue) throws -> Reply {
+        func number(_ name: String) throws(RegistryRefusal) -> Int {
+            guard let number = Int(self[name] ?? "0") else {
+                throw RegistryRefusal(code: 400, "The parameter '\(name)' is not a whole number.")
+            }
+            return max(0, number)
+        }
+        let limit = try number("limit")
+        return .json(.array(try items.dropFirst(try number("offset")).prefix(limit == 0 ? .max : limit).map(write)))
+    }
+
+    /// Whether `subjectPrefix` asks for a subject. `:*:` stands for every context, and is what a list of all begins with.
+    func prefixFilter() -> (SubjectName) -> Bool {
+        let everywhere = ":*:"
+        let prefix = self["subjectPrefix"] ?? (pathContext == nil ? everywhere : "")
+        let isEverywhere = prefix.hasPrefix(everywhere)
+        let start = SubjectName(isEverywhere ? String(prefix.dropFirst(everywhere.count)) : prefix, in: context)
+        let (context, name) = (start.context, start.name)
+        return { (isEverywhere || $0.context == context) && $0.name.utf8.starts(with: name.utf8) }
+    }
+
+    /// Whether `deleted` and `deletedOnly` ask for something that is or is not soft-deleted.
+    func lists(deleted isDeleted: Bool) -> Bool { flag("deletedOnly") ? isDeleted : flag("deleted") || !isDeleted }
+
+    // MARK: The body
+
+    func body() throws(RegistryRefusal) -> JSONValue {
+        let bytes = bodyBytes.starts(with: [0xef, 0xbb, 0xbf]) ? bodyBytes.dropFirst(3) : bodyBytes[...]
+        guard !bytes.isEmpty else { throw RegistryRefusal(code: 422, "The request has no body.") }
+        do {
+            let json = try JSONValue(parsing: bytes)
+            _ = try JSONFields(json)
+            return json
+        } catch {
+            throw RegistryRefusal(code: 400, "The body is not a JSON object: \(error)")
+        }
+    }
+
+    /// The schema in the body, once the client is known to be allowed its references.
+    func registration(under subject: SubjectName, in image: RegistryImage) throws(RegistryRefusal) -> Registration {
+        let json = try body()
+        var request: Registration
+        do { request = try Registration(json, under: subject) } catch {
+            throw error.path.hasPrefix("/ruleSet") ? .invalidRuleSet(error) : .invalidSchema(error)
+        }
+        request.normalizes = flag("normalize")
+        try access.requireReferences(of: request, in: image)
+        return request
+    }
+
+    // MARK: Answers
+
+    /// The text of a version in the `format` that the query asks for.
+    func text(of version: SchemaVersion, in image: RegistryImage) throws(RegistryRefusal) -> String {
+        guard let format = self["format"]?.lowercased(), !format.isEmpty else { return version.definition.text }
+        do {
+            return switch (format, try image.parse(version)) {
+            case ("serialized", .protobuf(let schema)): schema.serializedText
+            case ("resolved", .avro(let schema)): schema.selfContainedText
+            default: version.definition.text
+            }
+        } catch {
+            throw .invalidSchema(error)
+        }
+    }
+
+    /// A version with its text and its references in the forms that the query asks for.
+    func json(of version: SchemaVersion, in image: RegistryImage) throws(RegistryRefusal) -> JSONValue {
+        var definition = version.definition
+        definition.text = try text(of: version, in: image)
+        if self["referenceFormat"] == "qualified" {
+            for (index, key) in version.referencedKeys.enumerated() {
+                definition.references[index].subject = key.subject.rawValue
+            }
+        }
+        return version.json(showing: definition)
+    }
+}
+
+extension RegistryRecord {
+    /// For the audit; never the text of a schema.
+    fileprivate var summary: String {
+        switch self {
+        case .version(let version): "version \(version.number), id \(version.id)\(version.isDeleted ? ", deleted" : "")"
+        case .versionRemoved(let key): "version \(key.number) removed"
+        case .subjectDeleted(_, let number): "versions up to \(number) deleted"
+        case .config(_, let config): "level \(config?.level?.rawValue ?? "not set")"
+        case .mode(_, let mode): "mode \(mode?.rawValue ?? "not set")"
+        case .lastID(_, let id): "last id \(id)"
+        case .subjectCleared, .context: key.text
+        }
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import ClusterSecurity
+public import Primitives
+public import Transport
+
+/// What the registry needs of the broker in whose process it runs.
+public protocol RegistryHost: Sendable {
+    var clusterID: String { get }
+
+    /// The id of a topic in the broker's metadata; nil where it has none of that name.
+    func topicID(named name: String) async -> TopicID?
+
+    /// The access rules as they are now, and which topics exist; nil: every client may do everything.
+    func accessRules() async throws -> (authorizer: Authorizer, hasTopic: @Sendable (String) -> Bool)?
+
+    /// Who sent a request, by its password, token or certificate; nil where the proof is wrong.
+    func authenticate(_ request: HTTPRequest) async -> ClientIdentity?
+
+    /// Writes to the audit. For a change it returns when the record is stored.
+    func audit(
+        _ action: String, by client: ClientIdentity, on resources: [String], _ outcome: AuditEvent.Outcome,
+        detail: String
+    ) async
+}

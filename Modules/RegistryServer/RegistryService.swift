@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+public import ClusterSecurity
+internal import MyelinClient
+internal import Primitives
+public import SchemaRegistry
+internal import Synchronization
+public import Transport
+package import WireProtocol
+
+/// The schema registry of one broker: the REST API of Confluent's registry over the topic `_schemas`.
+public final class RegistryService: Sendable {
+    let host: any RegistryHost
+    let log: SchemaLog
+    let version: String
+    let listenerURL = Mutex("")
+
+    /// Connects to nothing yet.
+    ///
+    /// - Parameters:
+    ///   - rpc: The broker's own RPC port, through which the registry reads and writes as a client.
+    ///   - version: Of the program.
+    ///   - report: Gets a sentence for the broker's log, to follow the words "the schema registry".
+    package init(
+        host: any RegistryHost, rpc: NetworkAddress, hello: Hello, credentials: RPCCredentials, version: String,
+        report: @escaping @Sendable (String) -> Void
+    ) throws {
+        self.host = host
+        self.version = version
+        log = SchemaLog(
+            host: host,
+            client: try MyelinClient(
+                bootstrap: "\(rpc)", clientID: "myelin-registry", createsTopics: false, hello: hello,
+                credentials: credentials),
+            admin: try AdminClient(
+                address: "\(rpc)", hello: hello, deadlineMilliseconds: 5_000, credentials: credentials),
+            report: report)
+    }
+
+    /// Begins to read `_schemas` if the topic exists; requests wait until it is read.
+    public func start() async { await log.start() }
+
+    public func close() async { await log.close() }
+
+    public var image: RegistryImage? { log.image }
+    public var generation: Int { log.generation }
+    /// Empty where the broker serves no HTTP port for the registry.
+    public var url: String { listenerURL.withLock { $0 } }
+
+    public func latestImage() async throws -> RegistryImage { try await log.latestImage(until: .now + .seconds(5)) }
+
+    /// Answers a request of a client that has proved its identity already.
+    public func answer(_ request: HTTPRequest, from client: ClientIdentity) async -> HTTPResponse {
+        let type = MediaType.answering(request)
+        do {
+            switch try await reply(to: request, from: client) {
+            case .json(let json): return HTTPResponse(status: 200, contentType: type, body: Array(json.text.utf8))
+            case .text(let text): return HTTPResponse(status: 200, contentType: type, body: Array(text.utf8))
+            case .noContent: return HTTPResponse(status: 204, contentType: "", body: [])
+            }
+        } catch {
+            return HTTPResponse(error as? RegistryRefusal ?? RegistryRefusal(code: 500, "\(error)"), as: type)
+        }
+    }
+
+    private func reply(to request: HTTPRequest, from client: ClientIdentity) async throws -> Reply {
+        var path = try request.path.split(separator: "/").map(Self.decoded)
+        var context: ContextName?
+        if path.count > 2, path[0] == "contexts" {
+            context = ContextName(path[1])
+            path.removeFirst(2)
+        }
+        let matches = Route.all.compactMap { route in route.parameters(in: path).map { (route: route, parameters: $0) }
+        }
+        let method = request.method == "HEAD" ? "GET" : request.method
+        guard let (route, parameters) = matches.first(where: { $0.route.method == method }) else {
+            throw matches.isEmpty
+                ? RegistryRefusal(code: 404, "HTTP 404 Not Found")
+                : RegistryRefusal(code: 405, "HTTP 405 Method Not Allowed")
+        }
+        try MediaType.check(request)
+        let query = try request.query.split(separator: "&").map { pair in
+            let parts = pair.replacing("+", with: " ").split(
+                separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+            return (name: try Self.decoded(parts[0]), value: try Self.decoded(parts.count > 1 ? parts[1] : ""))
+        }
+        let call = RegistryCall(
+            service: self, access: SubjectAccess(client: client, rules: try await host.accessRules()),
+            action: route.action, pathContext: context, parameters: parameters, query: query, bodyBytes: request.body)
+        do {
+            return try await route.answer(call)
+        } catch let refusal as RegistryRefusal where refusal.status == 403 {
+            let resources = parameters["{subject}"] == nil ? [] : ["subject:\(call.namedSubject)"]
+            await host.audit(route.action, by: client, on: resources, .denied, detail: "")
+            throw refusal
+        }
+    }
+
+    private static func decoded(_ text: Substring) throws -> String {
+        guard let decoded = String(text).percentDecoded else {
+            throw RegistryRefusal(code: 400, "The path or the query is not percent-encoded UTF-8.")
+        }
+        return decoded
+    }
+}
+
+extension HTTPResponse {
+    init(_ refusal: RegistryRefusal, as type: String = MediaType.default) {
+        let json: JSONValue = ["error_code": JSONValue(refusal.code), "message": .string(refusal.message)]
+        self.init(status: refusal.status, contentType: type, body: Array(json.text.utf8))
+    }
+}

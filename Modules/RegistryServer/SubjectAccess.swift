@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Primitives
+internal import SchemaRegistry
+
+/// What one client may do in the registry. A subject has no rules of its own: it follows those of its topic.
+///
+/// - SeeAlso: docs/registry/README.md
+struct SubjectAccess: Sendable {
+    let client: ClientIdentity
+    /// nil: every client may do everything.
+    let rules: (authorizer: Authorizer, hasTopic: @Sendable (String) -> Bool)?
+
+    /// Every client may read the config and the mode of a context; changing them is a right on the cluster.
+    func allows(_ operation: AccessOperation, _ subject: SubjectName) -> Bool {
+        guard let authorizer = rules?.authorizer else { return true }
+        guard !subject.isContext else { return operation == .describe || authorizer.allows(client, .alterConfigs) }
+        return authorizer.allows(client, operation, .topic, topic(of: subject))
+    }
+
+    func require(_ operation: AccessOperation, _ subject: SubjectName) throws(RegistryRefusal) {
+        guard allows(operation, subject) else { throw refusal(operation, subject) }
+    }
+
+    /// A client that may read a schema may read what that one refers to, since it is of no use without.
+    func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool {
+        var (pending, seen) = ([version], Set([version.key]))
+        while let next = pending.popLast() {
+            if allows(.describe, next.subject) { return true }
+            pending += image.referrers(of: next.key).filter { seen.insert($0.key).inserted }
+        }
+        return false
+    }
+
+    /// Refuses references to what the client may not read: they would make it readable.
+    func requireReferences(of request: Registration, in image: RegistryImage) throws(RegistryRefusal) {
+        for key in request.definition.references.map({ $0.key(in: request.subject.context) })
+        where !(image.version(key, includingDeleted: true).map { mayRead($0, in: image) } ?? false) {
+            try require(.describe, key.subject)
+        }
+    }
+
+    func refusal(_ operation: AccessOperation, _ subject: SubjectName) -> RegistryRefusal {
+        let rule =
+            subject.isContext
+            ? AccessControlEntry(.allow, .alterConfigs, on: .cluster, to: client.principal)
+            : AccessControlEntry(
+                .allow, operation, on: ResourcePattern(.topic, topic(of: subject)), to: client.principal)
+        let target = subject.isContext ? "context '\(subject.context)'" : "subject '\(subject)'"
+        return .denied(
+            "\(client.principal) is denied operation \(operation.word) on \(target). "
+                + "An administrator can allow it: \(rule.command)")
+    }
+
+    /// `orders` for `orders-value`, `orders-key` and, if that topic exists, `orders-com.example.Order`. Any other subject
+    /// counts as a topic of its own name, so that prefixed rules cover it.
+    private func topic(of subject: SubjectName) -> String {
+        let name = subject.name
+        guard let hyphen = name.utf8.lastIndex(of: UInt8(ascii: "-")) else { return name }
+        let (topic, suffix) = (String(Substring(name.utf8[..<hyphen])), Substring(name.utf8[hyphen...]))
+        return suffix == "-key" || suffix == "-value" || rules?.hasTopic(topic) == true ? topic : name
+    }
+}
