@@ -4,7 +4,7 @@ import Composition
 import ControllerNode
 import Primitives
 
-/// What Prometheus is told of a controller; docs/operations/deploy.md lists it.
+/// What Prometheus is told of a controller; docs/operations/alerts.md lists it.
 struct ControllerMetrics {
     let status: ControllerStatus
     let isReady: Bool
