@@ -16,18 +16,26 @@ struct SubjectAccess: Sendable {
     func allows(_ operation: AccessOperation, _ subject: SubjectName) -> Bool {
         guard let authorizer = rules?.authorizer else { return true }
         guard !subject.isContext else { return operation == .describe || authorizer.allows(client, .alterConfigs) }
-        return authorizer.allows(client, operation, .topic, topic(of: subject))
+        return allows(operation, topic: topic(of: subject))
+    }
+
+    func allows(_ operation: AccessOperation, topic: String) -> Bool {
+        rules?.authorizer.allows(client, operation, .topic, topic) ?? true
     }
 
     func require(_ operation: AccessOperation, _ subject: SubjectName) throws(RegistryRefusal) {
         guard allows(operation, subject) else { throw refusal(operation, subject) }
     }
 
-    /// A client that may read a schema may read what that one refers to, since it is of no use without.
+    /// A client that may read a schema may read what that one refers to, since it is of no use without. So may a client
+    /// of a topic that the subject is associated with.
     func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool {
         var (pending, seen) = ([version], Set([version.key]))
         while let next = pending.popLast() {
             if allows(.describe, next.subject) { return true }
+            if image.associations(of: next.subject).contains(where: { allows(.describe, topic: $0.topic) }) {
+                return true
+            }
             pending += image.referrers(of: next.key).filter { seen.insert($0.key).inserted }
         }
         return false

@@ -161,6 +161,7 @@ extension RegistryRecord {
         case .config(_, let config): "level \(config?.level?.rawValue ?? "not set")"
         case .mode(_, let mode): "mode \(mode?.rawValue ?? "not set")"
         case .lastID(_, let id): "last id \(id)"
+        case .association(let it, let exists): "\(it.part) of topic \(it.topic)\(exists ? "" : " removed")"
         case .subjectCleared, .context: key.text
         }
     }

@@ -245,9 +245,9 @@ actor SchemaLog {
             do {
                 try await read(topic, into: &image)
             } catch {
-                guard await followTopic(), !Task.isCancelled else { return }
+                guard !Task.isCancelled, await followTopic(), !Task.isCancelled else { return }
                 // An unclean election or a trim took records away: what is left is the truth.
-                if error.reason == .refused("OFFSET_OUT_OF_RANGE") { image = RegistryImage() }
+                if (error as? ClientError)?.reason == .refused("OFFSET_OUT_OF_RANGE") { image = RegistryImage() }
                 if exchange(&trouble, with: "\(error)") != "\(error)" {
                     report("cannot read the topic \(RegistryRecord.topic): \(error)")
                 }
@@ -257,7 +257,7 @@ actor SchemaLog {
     }
 
     /// Reads on until it fails or is cancelled.
-    private nonisolated func read(_ topic: TopicID, into image: inout RegistryImage) async throws(ClientError) {
+    private nonisolated func read(_ topic: TopicID, into image: inout RegistryImage) async throws {
         var settings = ConsumerSettings()
         (settings.offsetReset, settings.requestMilliseconds) = (.none, 3_000)
         settings.fetchWaitMilliseconds = 2_000
@@ -268,17 +268,16 @@ actor SchemaLog {
         image.position = max(image.position, starts[Self.partition] ?? .zero)
         let consumer = Consumer(client, settings: settings)
         await consumer.assign([Self.partition: image.position])
-        do throws(ClientError) {
-            while !Task.isCancelled {
-                if image.position >= end { await publish(image, of: topic) }
-                for record in try await consumer.poll() { replay(record, into: &image) }
-                image.position = await consumer.position(of: Self.partition) ?? image.position
-            }
-        } catch {
-            try? await consumer.close()
-            throw error
+        // Closing also ends a long poll at once.
+        let close: @Sendable () -> Void = { Task { try await consumer.close() } }
+        defer { close() }
+        while true {
+            if image.position >= end { await publish(image, of: topic) }
+            let records = try await withTaskCancellationHandler(
+                operation: { try await consumer.poll() }, onCancel: close)
+            for record in records { replay(record, into: &image) }
+            image.position = await consumer.position(of: Self.partition) ?? image.position
         }
-        try await consumer.close()
     }
 
     private nonisolated func replay(_ record: ConsumerRecord, into image: inout RegistryImage) {

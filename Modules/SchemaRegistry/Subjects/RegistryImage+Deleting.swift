@@ -14,6 +14,9 @@ extension RegistryImage {
         }
         guard permanently || !version.isDeleted else { throw .softDeleted(version.key) }
         try requireWritable(key.subject)
+        guard permanently || associations(of: key.subject).isEmpty || versions(of: key.subject).count > 1 else {
+            throw .noLivingVersion(key.subject)
+        }
         try requireUnreferenced([version], permanently: permanently)
         guard permanently else { return RegistryChange([.version(version.deleted)], answer: version.number) }
         guard version.isDeleted else { throw .notSoftDeleted(version.key) }
@@ -31,6 +34,7 @@ extension RegistryImage {
         let deleted = versions(of: subject, includingDeleted: permanently)
         guard !deleted.isEmpty else { throw .softDeleted(subject) }
         try requireWritable(subject)
+        guard associations(of: subject).isEmpty else { throw .subjectIsAssociated(subject) }
         try requireUnreferenced(deleted, permanently: permanently)
         // The record replaces the subject's earlier one in the compacted topic, so it covers all that that one did.
         guard permanently else {

@@ -19,6 +19,7 @@ extension RegistryImage {
         guard (request.id != nil) == (mode == .import) else {
             throw .notPermitted("Subject \(subject) is not in \(request.id == nil ? "read-write" : "import") mode")
         }
+        if let frozen = associations(of: subject).first(where: \.isFrozen) { throw .frozen(frozen) }
         let key = VersionKey(subject, try number(for: request))
         var candidate = try candidate(request, isNew: mode != .import)
         if mode != .import {

@@ -20,6 +20,8 @@ public struct RegistryImage: Sendable {
     private var referrersByKey: TreeDictionary<VersionKey, [SchemaVersion]> = [:]
     private var configs: TreeDictionary<SubjectName, SubjectConfig> = [:]
     private var modes: TreeDictionary<SubjectName, SubjectMode> = [:]
+    private var associationsByTopic: TreeDictionary<String, [Association]> = [:]
+    private var associationsBySubject: TreeDictionary<SubjectName, [Association]> = [:]
     private var lastIDs: TreeDictionary<ContextName, SchemaID> = [:]
     private var namedContexts: TreeSet<ContextName> = []
 
@@ -43,6 +45,13 @@ public struct RegistryImage: Sendable {
         case .mode(let subject, let mode): modes[subject] = mode
         case .context(let context, exists: true): if context != .default { namedContexts.insert(context) }
         case .context(let context, exists: false): namedContexts.remove(context)
+        case .association(let association, let exists):
+            func update(_ list: inout [Association]?) {
+                let updated = (list ?? []).filter { !association.replaces($0) } + (exists ? [association] : [])
+                list = updated.isEmpty ? nil : updated
+            }
+            update(&associationsByTopic[association.topic])
+            update(&associationsBySubject[association.subject])
         case .lastID(let context, let id): lastIDs[context] = max(id, lastID(in: context))
         }
     }
@@ -111,6 +120,13 @@ public struct RegistryImage: Sendable {
 
     /// The highest id that a context has ever given; 0 before the first.
     public func lastID(in context: ContextName) -> SchemaID { lastIDs[context] ?? SchemaID(0) }
+
+    // MARK: Associations
+
+    /// In no order.
+    public var associations: some Sequence<Association> { associationsByTopic.values.joined() }
+    public func associations(ofTopic topic: String) -> [Association] { associationsByTopic[topic] ?? [] }
+    public func associations(of subject: SubjectName) -> [Association] { associationsBySubject[subject] ?? [] }
 
     // MARK: Configs and modes
 

@@ -16,6 +16,7 @@ public enum RegistryRecord: Sendable {
     case config(SubjectName, SubjectConfig?)
     case mode(SubjectName, SubjectMode?)
     case context(ContextName, exists: Bool)
+    case association(Association, exists: Bool)
     /// The highest id that a context has given. Compaction may remove the last version that had it.
     case lastID(ContextName, SchemaID)
 
@@ -28,7 +29,8 @@ public enum RegistryRecord: Sendable {
     public static func read(
         key: some Collection<UInt8>, value: (some Collection<UInt8>)?, writtenAt timestamp: Timestamp
     ) throws(SchemaError) -> RegistryRecord? {
-        let key = try JSONFields(JSONValue(parsing: key))
+        let keyJSON = try JSONValue(parsing: key)
+        let key = try JSONFields(keyJSON)
         let json = try value.map { value throws(SchemaError) in try JSONValue(parsing: value) }
         let fields = try json.map(JSONFields.init)
         let subject = SubjectName(try key.text("subject") ?? "")
@@ -41,6 +43,8 @@ public enum RegistryRecord: Sendable {
         case "CONFIG": return .config(subject, try json.map(SubjectConfig.init))
         case "MODE": return .mode(subject, try fields?.choice("mode"))
         case "CONTEXT": return try key.text("context").map { .context(ContextName($0), exists: json != nil) }
+        case "ASSOC":
+            return .association(try Association(resource: json ?? keyJSON, link: json ?? keyJSON), exists: json != nil)
         case "NOOP" where subject.name == lastIDSubject:
             return try fields?.integer("id").map { .lastID(subject.context, SchemaID($0)) }
         default: return nil
@@ -63,6 +67,13 @@ public enum RegistryRecord: Sendable {
         case .mode(let subject, _): key("MODE", subject)
         case .context(let context, _):
             ["keytype": "CONTEXT", "tenant": "default", "context": .string(context.rawValue), "magic": 0]
+        case .association(let it, _):
+            [
+                "keytype": "ASSOC", "tenant": "default", "resourceName": .string(it.topic),
+                "resourceNamespace": .string(it.namespace), "resourceType": "topic",
+                "associationType": .string(it.part),
+                "subject": .string(it.subject.rawValue), "magic": 0,
+            ]
         case .lastID(let context, _): key("NOOP", SubjectName(Self.lastIDSubject, in: context))
         }
     }
@@ -84,6 +95,8 @@ public enum RegistryRecord: Sendable {
         case .mode(let subject, let mode): return mode.map { value(subject, ["mode": .string($0.rawValue)]) }
         case .context(let context, let exists):
             return exists ? ["tenant": "default", "context": .string(context.rawValue)] : nil
+        case .association(let association, let exists):
+            return exists ? association.json.adding(["tenant": "default"]) : nil
         case .lastID(_, let id): return ["id": JSONValue(id.rawValue)]
         }
     }

@@ -72,6 +72,25 @@ extension RegistryRefusal {
                 + details.joined(separator: ", ") + "]")
     }
 
+    static func topicIsAssociated(_ association: Association) -> Self {
+        Self(
+            code: 40903,
+            "An association of type '\(association.part)' already exists for resource '\(association.topic)'")
+    }
+
+    static func subjectIsAssociated(_ subject: SubjectName) -> Self {
+        Self(code: 40904, "An association already exists for subject '\(subject)'")
+    }
+
+    static func noLivingVersion(_ subject: SubjectName) -> Self {
+        Self(code: 40907, "An association needs a version of subject '\(subject)' that is not deleted")
+    }
+
+    static func frozen(_ association: Association) -> Self {
+        Self(
+            code: 40908, "The association of type '\(association.part)' is frozen for subject '\(association.subject)'")
+    }
+
     public static func invalidSchema(_ reason: some CustomStringConvertible) -> Self {
         Self(code: invalidSchemaCode, "Invalid schema: \(reason)")
     }
@@ -112,6 +131,10 @@ extension RegistryRefusal {
 
     static func contextNotEmpty(_ context: ContextName) -> Self {
         Self(code: 42211, "The specified context '\(context)' is not empty.")
+    }
+
+    public static func invalidAssociation(_ reason: SchemaError) -> Self {
+        Self(code: 42212, "Invalid association: \(reason)")
     }
 
     public static func storeFailed(_ reason: String) -> Self { Self(code: 50001, reason) }

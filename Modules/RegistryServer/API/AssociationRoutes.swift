@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Primitives
+internal import SchemaRegistry
+
+extension Route {
+    /// Which subjects a topic has. The namespace `-` stands for every cluster.
+    static let associations = [
+        Route("GET /associations/subjects/{subject}", "ListAssociations") { call in
+            try await call.list { $0.associations(of: call.namedSubject) }
+        },
+        Route("GET /associations/resources/{namespace}/{topic}", "ListAssociations") { call in
+            try await call.list { image in
+                image.associations(ofTopic: call.parameters["{topic}"] ?? "").filter {
+                    ["-", $0.namespace].contains(call.parameters["{namespace}"])
+                }
+            }
+        },
+        Route("GET /associations/resources/{resource}", "ListAssociations") { call in
+            try await call.list(call.associationsOfResource)
+        },
+        Route("POST /associations", "AlterAssociations") { try await associate($0, mayExist: false) },
+        Route("PUT /associations/resources/{resource}", "AlterAssociations") {
+            try await associate($0, mayExist: true)
+        },
+        Route("DELETE /associations/resources/{resource}", "DeleteAssociations") { call in
+            try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
+                let associations = call.associationsOfResource(in: image).filter(call.asks)
+                for association in associations { try call.access.requireRight(to: association) }
+                return call.unlessDryRun(try image.delete(associations, cascades: call.flag("cascadeLifecycle")))
+            }
+            return .noContent
+        },
+    ]
+
+    private static func associate(_ call: RegistryCall, mayExist: Bool) async throws -> Reply {
+        let body = try call.body()
+        let context = call["context"].map { ContextName($0) } ?? call.context
+        let requests: [(association: Association, schema: Registration?)]
+        do throws(SchemaError) {
+            requests = try JSONFields(body).list("associations") { link throws(SchemaError) in
+                var association = try Association(resource: body, link: link, in: context)
+                association.resourceID = call.parameters["{resource}"] ?? association.resourceID
+                let fields = try JSONFields(link)
+                var schema = try fields["schema"].map { json throws(SchemaError) in
+                    try Registration(json, under: association.subject)
+                }
+                schema?.normalizes = try fields.boolean("normalize") ?? false
+                return (association, schema)
+            }
+            guard (1...2).contains(requests.count) else { throw SchemaError("Name one or two associations.") }
+        } catch {
+            throw RegistryRefusal.invalidAssociation(error)
+        }
+        try await call.change(requests[0].association.subject) { image throws(RegistryRefusal) in
+            for (association, schema) in requests {
+                try call.access.requireRight(to: association)
+                guard let schema else { continue }
+                try call.access.require(.write, schema.subject)
+                try call.access.requireReferences(of: schema, in: image)
+            }
+            return call.unlessDryRun(try image.associate(requests, mayExist: mayExist))
+        }
+        return .json(
+            requests[0].association.resourceJSON.adding(["associations": .array(requests.map(\.association.linkJSON))]))
+    }
+}
+
+extension RegistryCall {
+    fileprivate func list(_ associations: (RegistryImage) -> [Association]) async throws -> Reply {
+        let visible = associations(try await image()).filter {
+            asks(for: $0) && access.allows(.describe, topic: $0.topic)
+        }
+        return try page(visible.sorted { ($0.topic, $0.part, $0.namespace) < ($1.topic, $1.part, $1.namespace) }) {
+            $0.json
+        }
+    }
+
+    fileprivate func associationsOfResource(in image: RegistryImage) -> [Association] {
+        image.associations.filter { $0.resourceID == parameters["{resource}"] }
+    }
+
+    fileprivate func asks(for association: Association) -> Bool {
+        (values("associationType").isEmpty || values("associationType").contains(association.part))
+            && self["resourceType"] ?? "topic" == "topic"
+            && self["lifecycle"]?.uppercased() ?? association.lifecycle.rawValue == association.lifecycle.rawValue
+    }
+
+    /// Without its records where the query says `dryRun`.
+    fileprivate func unlessDryRun(_ change: RegistryChange<Void>) -> RegistryChange<Void> {
+        flag("dryRun") ? RegistryChange([], answer: ()) : change
+    }
+}
+
+extension SubjectAccess {
+    /// An association redirects the topic's producers and keeps the subject from being deleted, so it takes rights on both.
+    fileprivate func requireRight(to association: Association) throws(RegistryRefusal) {
+        try require(.alterConfigs, SubjectName("\(association.topic)-\(association.part)"))
+        try require(association.lifecycle == .strong || association.isFrozen ? .delete : .write, association.subject)
+    }
+}
