@@ -2,7 +2,7 @@
 # One image with every Myelin executable. From the root of the repository:
 #
 #   docker build -f infra/container/Dockerfile -t myelin .
-#   docker run --rm -p 127.0.0.1:8080:8080 -p 127.0.0.1:9092-9093:9092-9093 -p 127.0.0.1:9190:9190 -v myelin:/var/lib/myelin myelin
+#   docker run --rm -p 127.0.0.1:8080-8081:8080-8081 -p 127.0.0.1:9092-9093:9092-9093 -p 127.0.0.1:9190:9190 -v myelin:/var/lib/myelin myelin
 #
 # Default seccomp profiles of container engines forbid io_uring; the node says so in its first line and uses threads.
 
@@ -42,7 +42,7 @@ ENV MYELIN_LOG_DIRS=/var/lib/myelin \
     MYELIN_PORTAL_HOST=:: \
     MYELIN_LOG_FORMAT=json
 VOLUME /var/lib/myelin
-EXPOSE 8080 9092 9093 9190 9191 9644
+EXPOSE 8080 8081 9092 9093 9190 9191 9644
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=3s --start-period=60s --retries=3 CMD ["/usr/lib/myelin/healthcheck"]
 # Applications of the portal log in at 9093.

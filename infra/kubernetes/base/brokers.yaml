@@ -91,6 +91,8 @@ spec:
           ports:
             - name: kafka
               containerPort: 9092
+            - name: registry
+              containerPort: 8081
             - name: rpc
               containerPort: 9190
             - name: metrics

@@ -39,4 +39,5 @@ spec:
         - port: rpc
     - ports:
         - port: kafka
+        - port: registry
         - port: metrics

@@ -32,6 +32,9 @@ spec:
     - name: kafka
       port: 9092
       targetPort: kafka
+    - name: registry
+      port: 8081
+      targetPort: registry
     - name: rpc
       port: 9190
       targetPort: rpc
@@ -39,7 +42,7 @@ spec:
       port: 9644
       targetPort: metrics
 ---
-# Where Kafka clients begin: any broker that is ready.
+# Where Kafka clients begin, and where serializers ask the schema registry: any broker that is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -52,3 +55,6 @@ spec:
     - name: kafka
       port: 9092
       targetPort: kafka
+    - name: registry
+      port: 8081
+      targetPort: registry
