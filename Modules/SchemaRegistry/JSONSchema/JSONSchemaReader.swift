@@ -68,7 +68,8 @@ struct JSONSchemaReader {
         let value = values[index]
         switch value {
         case .boolean(let isAnything): subschemas[index].shape = isAnything ? .anything : .nothing
-        case .object:
+        case .object(let members):
+            subschemas[index].tags = members.inlineTags
             subschemas[index].hasDefault = value["default"] != nil
             subschemas[index].isConnectBytes = value["connect.type"] == .string("bytes")
             let parts = try readParts(of: index)

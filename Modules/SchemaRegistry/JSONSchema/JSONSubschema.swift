@@ -14,6 +14,8 @@ struct JSONSubschema: Sendable {
     var hasDefault = false
     /// Whether Kafka Connect writes bytes under this schema: as a string or a number, depending on its settings.
     var isConnectBytes = false
+    /// From `confluent:tags`.
+    var tags: [String] = []
 
     enum Shape: Sendable {
         case anything

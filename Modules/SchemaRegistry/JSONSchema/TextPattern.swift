@@ -28,10 +28,11 @@ struct TextPattern: Sendable {
         case match
     }
 
-    init(_ text: String) throws(SchemaError) {
+    /// - Parameter space: The characters that `\s` stands for.
+    init(_ text: String, space: CharacterClass = .space) throws(SchemaError) {
         self.text = text
         do throws(PatternFault) {
-            var parser = TextPatternParser(text)
+            var parser = TextPatternParser(text, space: space)
             var compiler = TextPatternCompiler()
             try compiler.compile(try parser.parse(), isBackwards: false)
             programs = compiler.programs
@@ -40,6 +41,9 @@ struct TextPattern: Sendable {
             throw SchemaError("'\(text)' is no regular expression: \(reason).")
         }
     }
+
+    /// The size of the compiled pattern; 0 for one that cannot be matched.
+    var stepCount: Int { programs.reduce(0) { $0 + $1.steps.count } }
 
     /// Whether the expression matches somewhere in `text`.
     /// - Parameter steps: How many steps the matcher may still take; not above zero when it gave up.

@@ -6,10 +6,12 @@ struct TextPatternParser {
     private static let depthMax = 100
 
     private let text: [Unicode.Scalar]
+    private let space: CharacterClass
     private var position = 0
     private var depth = 0
 
-    init(_ text: String) {
+    init(_ text: String, space: CharacterClass) {
+        self.space = space
         self.text = Array(text.unicodeScalars)
     }
 
@@ -163,8 +165,8 @@ struct TextPatternParser {
         case "D": return .character(CharacterClass(ranges: CharacterClass.digit.complement))
         case "w": return .character(.word)
         case "W": return .character(CharacterClass(ranges: CharacterClass.word.complement))
-        case "s": return .character(.space)
-        case "S": return .character(CharacterClass(ranges: CharacterClass.space.complement))
+        case "s": return .character(space)
+        case "S": return .character(CharacterClass(ranges: space.complement))
         case "b": return .wordBoundary(true)
         case "B": return .wordBoundary(false)
         case "p": return .character(try readCategory(isNegated: false))

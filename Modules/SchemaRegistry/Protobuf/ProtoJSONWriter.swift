@@ -166,7 +166,7 @@ struct ProtoJSONWriter {
 }
 
 extension ProtoRecord {
-    fileprivate func integer(_ number: Int32) -> Int64 {
+    func integer(_ number: Int32) -> Int64 {
         if case .number(let bits)? = self[number] { Int64(bitPattern: bits) } else { 0 }
     }
 }

@@ -206,6 +206,7 @@ struct ProtoLinker {
         if let fault = faultOfLabel(field, syntax: around.syntax, isInOneof: oneof != nil) {
             throw SchemaError(fault, at: place)
         }
+        if !field.options.isEmpty { types.fieldOptions[place] = field.options }
         var features = around.features.changed(by: field.options)
         if field.body != nil { features.isDelimited = true }
         var linked = ProtoTypes.Field(

@@ -3,9 +3,9 @@
 /// Times as text (RFC 3339) and as seconds since 1970.
 enum ProtoTime {
     /// The years 1 to 9999.
-    private static let timestamps: ClosedRange<Int64> = -62_135_596_800...253_402_300_799
+    static let timestamps: ClosedRange<Int64> = -62_135_596_800...253_402_300_799
     /// 10,000 years in both directions.
-    private static let durations: ClosedRange<Int64> = -315_576_000_000...315_576_000_000
+    static let durations: ClosedRange<Int64> = -315_576_000_000...315_576_000_000
 
     static func timestamp(seconds: Int64, nanoseconds: Int64) -> String? {
         guard timestamps.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else { return nil }
@@ -82,7 +82,7 @@ enum ProtoTime {
     }
 
     /// Seconds east of Greenwich.
-    private static func offset(_ bytes: [UInt8]) -> Int? {
+    static func offset(_ bytes: [UInt8]) -> Int? {
         if bytes == [UInt8(ascii: "Z")] { return 0 }
         guard bytes.count == 6, bytes[3] == UInt8(ascii: ":"), let hours = digits(bytes, 1..<3), hours < 24,
             let minutes = digits(bytes, 4..<6), minutes < 60
@@ -114,13 +114,13 @@ enum ProtoTime {
     }
 
     /// Days from the first of January of the year 1.
-    private static func day(_ year: Int, _ month: Int, _ day: Int) -> Int {
+    static func day(_ year: Int, _ month: Int, _ day: Int) -> Int {
         let before = year - 1
         return before * 365 + before / 4 - before / 100 + before / 400
             + (1..<month).reduce(0) { $0 + dayCount(ofMonth: $1, year) } + day - 1
     }
 
-    private static func date(ofDay day: Int) -> (year: Int, month: Int, day: Int) {
+    static func date(ofDay day: Int) -> (year: Int, month: Int, day: Int) {
         // 400 years have 146,097 days; the guess is at most one year too late.
         var year = day * 400 / 146_097 + 1
         if Self.day(year, 1, 1) > day { year -= 1 } else if Self.day(year + 1, 1, 1) <= day { year += 1 }

@@ -92,6 +92,8 @@ struct ProtoTypes: Sendable {
     var references: [String: Reference] = [:]
     /// Fields that files add to messages of others, by full name.
     var extensions: [String: Field] = [:]
+    /// The options of the fields that have any, by full name.
+    var fieldOptions: [String: [ProtoOption]] = [:]
     /// Whether any message has a required field.
     var hasRequired = false
     /// Of the schema's own file.

@@ -49,7 +49,7 @@ extension ProtobufSchema {
         return writer.bytes
     }
 
-    private func message(_ indexes: [Int]) throws(SchemaError) -> Int {
+    func message(_ indexes: [Int]) throws(SchemaError) -> Int {
         var places = types.ownMessages
         var found: Int?
         for index in indexes {
