@@ -93,7 +93,7 @@ private struct AvroRuleReader {
             }
         }
         if !nulls.isEmpty { record.defaultValue = { [nulls] in nulls.contains($0) ? .null : nil } }
-        return input.finish(record, fields: primitives)
+        return try input.finish(record, fields: primitives)
     }
 
     /// The type of the next value: for a union, the branch that the bytes choose.

@@ -7,7 +7,7 @@ public struct AvroSchema: Schema {
     let type: AvroType
     /// The types with names, those of the references first.
     let definitions: [AvroDefinition]
-    private let referencedCount: Int
+    let referencedCount: Int
     private let layout: AvroLayout
 
     public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(SchemaError) {

@@ -84,7 +84,7 @@ private struct JSONRuleReader {
             field.inlineTags = tags(of: declared.filter(\.applies))
             primitives.append(.init(declaration: field, typeName: typeName, value: value))
         }
-        return input.finish(record, fields: primitives)
+        return try input.finish(record, fields: primitives)
     }
 
     /// Follows references and combinations down to the schemas that speak of one type.

@@ -6,7 +6,7 @@ internal import Primitives
 ///
 /// As in Confluent's registry, `format` is a remark and no rule, and `$dynamicRef` leads where `$ref` would.
 public struct JSONSchema: Schema {
-    private let document: JSONValue
+    let document: JSONValue
     /// The first one is the whole.
     let subschemas: [JSONSubschema]
     /// Whether a keyword asks which parts of a value other keywords have described.

@@ -50,7 +50,7 @@ private struct ProtoRuleReader: Sendable {
             }
             primitives.append(.init(declaration: declaration, typeName: typeName, value: primitive))
         }
-        return input.finish(map, fields: primitives)
+        return try input.finish(map, fields: primitives)
     }
 
     private func value(

@@ -11,6 +11,15 @@ extension [JSONMember] {
         guard case .array(let tags)? = JSONValue.object(self)[JSONMember.tagsName] else { return [] }
         return tags.compactMap(\.stringValue)
     }
+
+    mutating func changeTags(_ change: ([String]) -> [String]) {
+        let old = inlineTags
+        let new = change(old)
+        guard new != old else { return }
+        let place = firstIndex { $0.name == JSONMember.tagsName }
+        let member = JSONMember(JSONMember.tagsName, .array(new.map(JSONValue.string)))
+        replaceSubrange(place.map { $0..<$0 + 1 } ?? endIndex..<endIndex, with: new.isEmpty ? [] : [member])
+    }
 }
 
 extension ProtoOption {
@@ -36,5 +45,24 @@ extension [ProtoOption] {
         return constants.compactMap {
             if case .string(let tag) = $0 { String(decoding: tag, as: UTF8.self) } else { nil }
         }
+    }
+
+    /// Keeps the other members of `meta`, such as `doc`.
+    mutating func changeTags(in meta: String, _ change: ([String]) -> [String]) {
+        let old = inlineTags(in: meta)
+        let new = change(old)
+        guard new != old else { return }
+        var members: [ProtoConstant.Member] = []
+        removeAll { option in
+            guard option.path(within: meta) == "", case .record(let own) = option.value else {
+                return option.path(within: meta) == ".tags"
+            }
+            members += own.filter { $0.name != "tags" }
+            return true
+        }
+        if !new.isEmpty { members.append(.init(name: "tags", value: .list(new.map { .string([UInt8]($0.utf8)) }))) }
+        // Protobuf's compiler refuses a whole option after one of its parts.
+        let place = firstIndex { $0.path(within: meta) != nil } ?? endIndex
+        if !members.isEmpty { insert(ProtoOption(name: "(\(meta))", value: .record(members)), at: place) }
     }
 }

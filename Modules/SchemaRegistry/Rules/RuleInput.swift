@@ -40,14 +40,16 @@ struct RuleInput {
     mutating func hides(_ field: @autoclosure () -> Declaration) throws(CELFault) -> Bool {
         guard !options.hiddenTags.isEmpty else { return false }
         let field = field()
+        try budget.spend(field.fullName.utf8.count / 16 + field.inlineTags.count)
         let tags = try metadataTags.tags(of: field.fullName, budget: &budget).union(field.inlineTags)
         return !tags.isDisjoint(with: options.hiddenTags)
     }
 
     /// Completes one record, which may be nested in another, and returns it as a value.
-    mutating func finish(_ record: CELMap, fields: [Field]) -> CELValue {
+    mutating func finish(_ record: CELMap, fields: [Field]) throws(CELFault) -> CELValue {
         let message = CELValue.map(record)
         for var field in fields {
+            try budget.spend(field.declaration.fullName.utf8.count / 16)
             field.message = message
             self.fields.append(field)
         }

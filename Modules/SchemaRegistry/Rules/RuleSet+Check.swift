@@ -3,8 +3,8 @@
 extension RuleSet {
     /// Refuses what Confluent's registry refuses, and CEL that no client could parse.
     ///
-    /// - Parameter expressions: Whether to check the syntax of CEL. Confluent's registry does not, so rules that are
-    ///   imported from it may have mistakes.
+    /// - Parameter expressions: Whether to check the syntax of CEL. Rules that are imported from another registry may
+    ///   have mistakes.
     public func check(expressions: Bool = true) throws(SchemaError) {
         if let enableAt, !Self.environments.contains(enableAt) {
             throw SchemaError("'enableAt' must be one of \(Self.environments.joined(separator: ", ")).")

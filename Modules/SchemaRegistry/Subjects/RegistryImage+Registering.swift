@@ -62,7 +62,7 @@ extension RegistryImage {
     }
 
     func check(_ rules: RuleSet, by config: SubjectConfig) throws(RegistryRefusal) {
-        do { try rules.check() } catch { throw .invalidRuleSet(error) }
+        do { try rules.check(expressions: config.validatesRules != false) } catch { throw .invalidRuleSet(error) }
     }
 
     // MARK: What would be stored
