@@ -147,7 +147,7 @@ struct RegistryCall: Sendable {
                 definition.references[index].subject = key.subject.rawValue
             }
         }
-        return version.json(showing: definition)
+        return version.json(showing: definition).adding(try foundTags(of: version, in: image))
     }
 }
 

@@ -27,7 +27,7 @@ struct Route: Sendable {
         return Dictionary(uniqueKeysWithValues: zip(segments, path).filter { $0.0.first == "{" })
     }
 
-    static let all = schemas + subjects + compatibility + configs + modes + associations + contexts + server
+    static let all = schemas + subjects + tags + compatibility + configs + modes + associations + contexts + server
 }
 
 /// What a route answers when it does not refuse.
