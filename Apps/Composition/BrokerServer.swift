@@ -66,7 +66,7 @@ package struct BrokerServer: Server {
                 for: node, host: host, port: settings[.adminPort], process: log.facts)
             let registry = try await BrokerRegistry(
                 of: node, rpc: rpc.address, settings, credentials: security.credentials, log: log)
-            try await node.join(rpc: rpc.address, expelled: failed)
+            try await node.join(rpc: rpc.address, registrationRefused: failed)
             await registry.follow()
             let kafka = node.kafkaAddresses.map { "\($0)" }.joined(separator: ",")
             log.logger.info(
@@ -96,7 +96,7 @@ package struct BrokerServer: Server {
     /// First nobody needs this broker any more, then it takes no more work, then its logs are closed.
     package func stop() async {
         await companion?.stop()
-        await node.leave()
+        await node.leaveCluster()
         await registry.stop()
         await endpoint.shutDown()
         await rpc.drain(withinMilliseconds: 2_000)

@@ -55,7 +55,7 @@ struct ControllerMetrics {
     }
 
     /// A gauge that only the active controller has series of, so that their sum over all is the cluster's number.
-    private func cluster(_ name: String, _ help: String, _ series: (ClusterStanding) -> [NodeText.Series]) -> String {
+    private func cluster(_ name: String, _ help: String, _ series: (ClusterStatus) -> [NodeText.Series]) -> String {
         NodeText.metric("myelin_controller_\(name)", "gauge", help, status.cluster.map(series) ?? [])
     }
 }

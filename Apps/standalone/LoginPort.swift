@@ -33,7 +33,7 @@ struct LoginPort {
     }
 
     /// Notes it for the next start, once the folder is this node's.
-    func keep(_ log: ProcessLog) throws {
+    func save(_ log: ProcessLog) throws {
         guard known != number else { return }
         if let known {
             log.logger.warning(

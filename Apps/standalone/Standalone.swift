@@ -75,7 +75,7 @@ struct Standalone: AsyncParsableCommand {
         try await BrokerServer.run(settings: settings, dataDirectory: folder.path, log: log) { [login] rpc in
             let portal = try PortalSettings(settings, cluster: "\(rpc)", dataDirectory: folder.path + "/portal")
             do {
-                try login?.keep(log)
+                try login?.save(log)
                 return try await Self.start(portal, mayMove: !hasPortalPort, log: log)
             } catch let fault as ListenerFault {
                 throw fault

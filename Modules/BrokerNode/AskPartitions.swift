@@ -5,7 +5,7 @@ internal import KafkaProtocol
 internal import Primitives
 
 /// A partition that a request names, as the metadata image knows it.
-enum Addressed: Sendable {
+enum ResolvedPartition: Sendable {
     case known(PartitionID)
     case unknownPartition
     case unknownTopicID
@@ -20,7 +20,7 @@ enum Addressed: Sendable {
 
 extension BrokerShard {
     /// A partition by the name of its topic.
-    func address(_ topic: String, _ index: Int32) -> Addressed {
+    func resolve(_ topic: String, _ index: Int32) -> ResolvedPartition {
         guard let found = image.catalog.topic(named: topic), index >= 0, Int(index) < found.partitions.count else {
             return .unknownPartition
         }
@@ -28,7 +28,7 @@ extension BrokerShard {
     }
 
     /// A partition by the id of its topic.
-    func address(_ topic: TopicID, _ index: Int32) -> Addressed {
+    func resolve(_ topic: TopicID, _ index: Int32) -> ResolvedPartition {
         guard let found = image.catalog.topic(topic) else { return .unknownTopicID }
         guard index >= 0, Int(index) < found.partitions.count else { return .unknownPartition }
         return .known(PartitionID(topic: topic, index: PartitionIndex(index)))

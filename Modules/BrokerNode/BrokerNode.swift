@@ -114,10 +114,10 @@ public final class BrokerNode: Sendable {
     ///   id: then it is to be stopped.
     /// - Throws: `StartFailure.registrationRefused` with a sentence that says what to do.
     public func join(
-        rpc address: NetworkAddress, expelled: @escaping @Sendable (StartFailure) -> Void = { _ in }
+        rpc address: NetworkAddress, registrationRefused: @escaping @Sendable (StartFailure) -> Void = { _ in }
     ) async throws {
         try await shards.run(on: BrokerShard.controllerShard) { shard in
-            shard.membership?.expelled = { expelled(.registrationRefused($0.description)) }
+            shard.membership?.registrationRefused = { registrationRefused(.registrationRefused($0.description)) }
         }
         let host = advertisedRPCAddress(of: address).host
         try await shards.join(rpc: RPCEndpoint(host: host, port: UInt16(address.port)))
@@ -130,7 +130,7 @@ public final class BrokerNode: Sendable {
 
     /// Hands over what this broker leads and takes it out of every in-sync set, so that nobody waits for it when it stops.
     /// Ends when the cluster does without it, or after `myelin.controlled.shutdown.timeout.ms`.
-    public func leave() async {
+    public func leaveCluster() async {
         let home = BrokerShard.controllerShard
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { [shards] in

@@ -16,7 +16,9 @@ extension BrokerShard {
     private func startMaintenance() {
         schedule(afterMilliseconds: limits.retentionCheckMilliseconds) { [self] in
             maintainSoon(partitions.keys)
-            for (_, shell) in groups.sorted(by: { $0.key < $1.key }) { shell.forgetDeletedTopics() }
+            for (_, coordinatorDriver) in groups.sorted(by: { $0.key < $1.key }) {
+                coordinatorDriver.forgetDeletedTopics()
+            }
             openLeftOut()
             startMaintenance()
         }

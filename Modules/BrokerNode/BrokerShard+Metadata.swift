@@ -79,7 +79,7 @@ extension BrokerShard {
             }
             reassign(partition, image)
         }
-        if isRegistered, !wasRegistered { retireDeparted() }
+        if isRegistered, !wasRegistered { deleteDepartedReplicas() }
         removeDeleted()
     }
 
@@ -95,7 +95,7 @@ extension BrokerShard {
     ) {
         let id = PartitionID(topic: topic.id, index: delta.index)
         guard shard(of: id) == index else { return }
-        guard delta.new.replicas.contains(node.id) else { return isRegistered ? retire(id) : () }
+        guard delta.new.replicas.contains(node.id) else { return isRegistered ? deleteReplica(id) : () }
         if delta.new.leaderEpoch != delta.old?.leaderEpoch { note(diskRefuses: false, id) }
         let partition = partitions[id] ?? open(id, topic: topic.name, settings, hasPast: hasPast || delta.old != nil)
         if let partition { assign(delta.new, to: partition) }
@@ -125,7 +125,7 @@ extension BrokerShard {
             // Producers that do not know of the deletion yet go on counting.
             if !wasHere, deletedNames.contains(topic) { partition.withLog { $0.admitUnknownProducers() } }
             partitions[id] = partition
-            if !log.damages.isEmpty { repairer.damaged(partition) }
+            if !log.damages.isEmpty { repairer.enroll(partition) }
             // What recovery found is not known to be durable before it has been synchronized.
             markAwaited(partition)
             metrics.unopened[id] = nil
@@ -162,27 +162,29 @@ extension BrokerShard {
     }
 
     private func remove(_ topic: DeletedTopic) {
-        for shell in groups.sorted(by: { $0.key < $1.key }).map(\.value) { shell.topicsDeleted([topic.name]) }
+        for coordinatorDriver in groups.sorted(by: { $0.key < $1.key }).map(\.value) {
+            coordinatorDriver.topicsDeleted([topic.name])
+        }
         metrics.unopened = metrics.unopened.filter { $0.key.topic != topic.id }
         refusals = refusals.filter { $0.key.topic != topic.id }
         if deletedNames.count >= Self.deletedNameCountMax { deletedNames.removeAll() }
         deletedNames.insert(topic.name)
-        for id in partitions.keys.sorted() where id.topic == topic.id { retire(id) }
+        for id in partitions.keys.sorted() where id.topic == topic.id { deleteReplica(id) }
     }
 
     /// Removes what was assigned elsewhere while this broker was away.
     ///
     /// Not before its registration: until then it may be hearing of the past, in which a partition left that has come back since.
-    private func retireDeparted() {
+    private func deleteDepartedReplicas() {
         for id in partitions.keys.sorted() {
-            if let current = image.partition(id), !current.replicas.contains(node.id) { retire(id) }
+            if let current = image.partition(id), !current.replicas.contains(node.id) { deleteReplica(id) }
         }
     }
 
     /// Gives a replica up that the metadata does not assign to this broker any more, with its records.
-    private func retire(_ id: PartitionID) {
+    private func deleteReplica(_ id: PartitionID) {
         guard let partition = partitions.removeValue(forKey: id) else { return }
-        abdicate(partition, because: image.partition(id) == nil ? .partitionGone : .notLeader)
+        stopLeading(partition, because: image.partition(id) == nil ? .partitionGone : .notLeader)
         metrics.departed(partition)
         delete(partition)
     }

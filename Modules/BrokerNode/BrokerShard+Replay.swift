@@ -42,7 +42,7 @@ extension BrokerShard {
             guard let self, replay.isWanted() else { return }
             switch result {
             case .success(let bytes):
-                let next = replay.takeAll(bytes, from: offset, on: self)
+                let next = replay.replayBatches(bytes, from: offset, on: self)
                 if next > offset {
                     schedule(afterMilliseconds: 0) { [weak self] in self?.replayPiece(replay, at: next) }
                     return
@@ -89,9 +89,9 @@ extension BrokerShard {
         ) { [weak self] answer in
             guard let self, lost.replay.isWanted() else { return }
             var lost = lost
-            if let run = lost.take(answer) {
+            if let run = lost.accept(answer) {
                 let next = min(
-                    lost.replay.takeAll(run, from: lost.offsets.lowerBound, on: self), lost.offsets.upperBound)
+                    lost.replay.replayBatches(run, from: lost.offsets.lowerBound, on: self), lost.offsets.upperBound)
                 if next > lost.offsets.lowerBound { return replayPiece(lost.replay, at: next) }
             }
             replayLost(lost, retry: retry)
@@ -124,7 +124,7 @@ private struct LostRecords {
     }
 
     /// Takes what the next peer says: its batches, if they belong here.
-    mutating func take(_ answer: Result<ReplicaAnswerBytes, RPCError>) -> SharedBytes? {
+    mutating func accept(_ answer: Result<ReplicaAnswerBytes, RPCError>) -> SharedBytes? {
         peers.removeFirst()
         guard case .success(let answer) = answer else {
             mayComeBack = true
@@ -174,7 +174,7 @@ private struct LogReplay {
     let done: () -> Void
 
     /// - Returns: the offset after what could be read.
-    func takeAll(_ bytes: SharedBytes, from offset: Offset, on shard: BrokerShard) -> Offset {
+    func replayBatches(_ bytes: SharedBytes, from offset: Offset, on shard: BrokerShard) -> Offset {
         var next = offset
         var batches = Batches(bytes)
         do {

@@ -42,10 +42,10 @@ package final class BrokerShard {
     /// Memory of the answers to produce requests for one partition, as most are.
     var singleAnswer = ProduceResponse.single
     package internal(set) var partitions: [PartitionID: Partition] = [:]
-    var groups: [PartitionIndex: GroupShell] = [:]
+    var groups: [PartitionIndex: GroupCoordinatorDriver] = [:]
     /// Of the partitions of `__loss_manifest` that this shard leads.
     var lossLedgers: [PartitionID: LossLedger] = [:]
-    var transactions: [PartitionIndex: TransactionShell] = [:]
+    var transactions: [PartitionIndex: TransactionCoordinatorDriver] = [:]
     /// Calls to other brokers, for coordinators and leaders of transactions; none in a node without RPC.
     var peerCalls: PeerCalls?
     var sessions: FetchSessions
@@ -85,7 +85,7 @@ package final class BrokerShard {
     package private(set) lazy var replicator = Replicator(shard: self)
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
-    private(set) lazy var catchUps = CatchUps(shard: self)
+    private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
 
     private var timers = Timers()
     private var diskWaiters: [DiskTicket: (DiskCompletion.Outcome) -> Void] = [:]
@@ -279,8 +279,8 @@ extension BrokerShard {
     /// The node is stopping: ends long polls and hands groups and transactions over.
     package func beginDraining() {
         isDraining = true
-        for shell in groups.sorted(by: { $0.key < $1.key }).map(\.value) { shell.resign() }
-        for shell in transactions.sorted(by: { $0.key < $1.key }).map(\.value) { shell.resign() }
+        for coordinatorDriver in groups.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
+        for coordinatorDriver in transactions.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
         for partition in partitions.values { partition.wakeWatchers() }
     }
 

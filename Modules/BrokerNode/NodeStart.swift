@@ -14,8 +14,8 @@ struct NodeStart: Sendable {
     let lock: DirectoryLock
     let diskMechanism: String
     /// The way to the controllers of the cluster; nil: this node is a cluster of its own.
-    private let uplink: Uplink?
-    var isOwnCluster: Bool { uplink == nil }
+    private let controllerConnection: ControllerConnection?
+    var isOwnCluster: Bool { controllerConnection == nil }
     private let folder: DataFolderIdentity
     /// The registration that an orderly stop ended; nil after a crash.
     private let previousEpoch: BrokerEpoch?
@@ -41,14 +41,14 @@ struct NodeStart: Sendable {
         do {
             let known = try DataFolderIdentity.existing(on: disk, node: nodeID)
             if let servers = settings[.quorumBootstrapServers] {
-                let uplink = Uplink(
+                let controllerConnection = ControllerConnection(
                     to: servers.endpoints, from: nodeID, of: known?.clusterID, on: group.loops[0], log: log)
                 folder = try DataFolderIdentity(
-                    opening: disk, node: nodeID, cluster: try await uplink.clusterID(), using: &entropy)
-                self.uplink = uplink
+                    opening: disk, node: nodeID, cluster: try await controllerConnection.clusterID(), using: &entropy)
+                self.controllerConnection = controllerConnection
             } else {
                 folder = try DataFolderIdentity(opening: disk, node: nodeID, using: &entropy)
-                uplink = nil
+                controllerConnection = nil
             }
         } catch let refusal as DataFolderRefusal {
             throw StartFailure.folderRefused(path: dataDirectory, refusal)
@@ -118,9 +118,9 @@ struct NodeStart: Sendable {
 
     /// Finds the metadata, here or at the controllers, and lets its publications reach every shard.
     func openController(_ shards: ShardSet) async throws {
-        guard let uplink else { return try await openOwnController(shards) }
+        guard let controllerConnection else { return try await openOwnController(shards) }
         try await shards.run(on: BrokerShard.controllerShard) { shard in
-            let client = uplink.client
+            let client = controllerConnection.client
             shard.controllerPort = client
             client.subscribe { [unowned shard] publication in shard.distribute(publication) }
         }

@@ -481,7 +481,7 @@ extension Partition {
         leadingSince = now
         recoveredOffset = log.writtenOffset
         leader = LeaderReplica(
-            node: node, leaderEpoch: epoch, assignment: assignment, standing: standing, highWatermark: highWatermark,
+            node: node, leaderEpoch: epoch, assignment: assignment, status: status, highWatermark: highWatermark,
             settings: replication, at: now)
         raiseHighWatermark()
     }
@@ -522,7 +522,7 @@ extension Partition {
     /// What the follower makes of an append, as its log stands.
     func decide(_ header: AppendHeader) -> FollowerDecision {
         guard var replica = follower.take() else { return .answer(.fenced(current: leaderEpoch)) }
-        let decision = replica.decide(on: header, standing: standing, epochs: log)
+        let decision = replica.decide(on: header, status: status, epochs: log)
         follower = replica
         leaderEpoch = max(leaderEpoch, replica.leaderEpoch)
         raiseHighWatermark()
@@ -583,7 +583,7 @@ extension Partition {
     ) throws(Failure) -> Result {
         let durableBefore = log.durableOffset
         defer {
-            if !log.damages.isEmpty { repairer?.damaged(self) }
+            if !log.damages.isEmpty { repairer?.enroll(self) }
             if let known = leader?.logStart, known < log.logStartOffset { noteLogStart() }
             if log.durableOffset > durableBefore { noteDurable() }
             if case .failed(let fault) = log.state, hasPending { failPending(.storage(.failed(fault))) }

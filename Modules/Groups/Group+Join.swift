@@ -4,31 +4,31 @@ internal import Primitives
 
 extension Group {
     /// A member asks to be part of the next generation.
-    mutating func join(_ request: JoinRequest, for token: RequestToken, _ desk: inout Desk) {
+    mutating func join(_ request: JoinRequest, for token: RequestToken, _ context: inout StepContext) {
         let memberID = request.member.memberID
-        guard state != .dead else { return desk.refuseJoin(token, .coordinatorNotAvailable) }
-        guard accepts(memberID, desk.limits) else {
+        guard state != .dead else { return context.refuseJoin(token, .coordinatorNotAvailable) }
+        guard accepts(memberID, context.limits) else {
             // The member that comes too late when the group shrinks is out; whoever waits for it need not any more.
-            remove(memberID, telling: .groupIsFull(capacity: desk.limits.memberCountMax), &desk)
-            forgetPending(memberID, &desk)
-            desk.refuseJoin(token, .groupIsFull(capacity: desk.limits.memberCountMax))
-            return completeJoinIfEveryoneIsHere(&desk)
+            remove(memberID, telling: .groupIsFull(capacity: context.limits.memberCountMax), &context)
+            forgetPending(memberID, &context)
+            context.refuseJoin(token, .groupIsFull(capacity: context.limits.memberCountMax))
+            return completeJoinIfEveryoneIsHere(&context)
         }
         guard supports(request.protocolType, request.protocols) else {
-            return desk.refuseJoin(token, .inconsistentProtocol)
+            return context.refuseJoin(token, .inconsistentProtocol)
         }
         if memberID == .unknown {
-            joinWithoutID(request, for: token, &desk)
+            joinWithoutID(request, for: token, &context)
         } else if pendingMembers.contains(memberID) {
             // Ids are only given out for dynamic members.
-            guard request.member.instanceID == nil else { return desk.refuseJoin(token, .unknownMember) }
-            add(request, as: memberID, for: token, &desk)
+            guard request.member.instanceID == nil else { return context.refuseJoin(token, .unknownMember) }
+            add(request, as: memberID, for: token, &context)
         } else {
             do throws(GroupRefusal) {
                 try validate(request.member)
-                rejoin(request, for: token, &desk)
+                rejoin(request, for: token, &context)
             } catch {
-                desk.refuseJoin(token, error)
+                context.refuseJoin(token, error)
             }
         }
     }
@@ -46,37 +46,37 @@ extension Group {
         }
     }
 
-    private mutating func joinWithoutID(_ request: JoinRequest, for token: RequestToken, _ desk: inout Desk) {
+    private mutating func joinWithoutID(_ request: JoinRequest, for token: RequestToken, _ context: inout StepContext) {
         if let instance = request.member.instanceID {
-            let newID = desk.makeMemberID(for: request)
+            let newID = context.makeMemberID(for: request)
             if let formerID = staticMembers[instance] {
-                replaceStatic(formerID, with: newID, instance, request, for: token, &desk)
+                replaceStatic(formerID, with: newID, instance, request, for: token, &context)
             } else {
-                add(request, as: newID, for: token, &desk)
+                add(request, as: newID, for: token, &context)
             }
         } else if request.requiresKnownMemberID {
-            guard pendingMembers.count < desk.limits.pendingMemberCountMax else {
-                return desk.refuseJoin(token, .tooManyPendingMembers(capacity: desk.limits.pendingMemberCountMax))
+            guard pendingMembers.count < context.limits.pendingMemberCountMax else {
+                return context.refuseJoin(token, .tooManyPendingMembers(capacity: context.limits.pendingMemberCountMax))
             }
-            let newID = desk.makeMemberID(for: request)
+            let newID = context.makeMemberID(for: request)
             var pending = PendingMember()
-            let deadline = desk.deadline(inMilliseconds: Int64(request.sessionTimeoutMilliseconds))
-            desk.timers.set(&pending.timer, to: deadline, for: .session(id, newID))
+            let deadline = context.deadline(inMilliseconds: Int64(request.sessionTimeoutMilliseconds))
+            context.timers.set(&pending.timer, to: deadline, for: .session(id, newID))
             pendingMembers.insert(pending, for: newID)
-            desk.refuseJoin(token, .memberIDRequired(newID))
+            context.refuseJoin(token, .memberIDRequired(newID))
         } else {
-            add(request, as: desk.makeMemberID(for: request), for: token, &desk)
+            add(request, as: context.makeMemberID(for: request), for: token, &context)
         }
     }
 
     private mutating func add(
-        _ request: JoinRequest, as memberID: MemberID, for token: RequestToken, _ desk: inout Desk
+        _ request: JoinRequest, as memberID: MemberID, for token: RequestToken, _ context: inout StepContext
     ) {
-        let limit = desk.limits.groupMetadataByteCountMax
+        let limit = context.limits.groupMetadataByteCountMax
         guard metadataByteCount + request.protocols.metadataByteCount <= limit.rawValue else {
-            return desk.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
+            return context.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
         }
-        forgetPending(memberID, &desk)
+        forgetPending(memberID, &context)
         if members.isEmpty { protocolType = request.protocolType }
         if state == .preparingRebalance, isInitialRebalance { newMemberAdded = true }
         var member = Member(request, id: memberID)
@@ -85,12 +85,12 @@ extension Group {
         insert(member)
         // A new member has no id to send heartbeats with, and a parked request hides a lost connection: it gets as long
         // as Kafka gives it, and is expected to try again.
-        restartSession(of: memberID, inMilliseconds: desk.limits.newMemberJoinTimeoutMilliseconds, &desk)
-        rebalanceOrCompleteJoin(&desk)
+        restartSession(of: memberID, inMilliseconds: context.limits.newMemberJoinTimeoutMilliseconds, &context)
+        rebalanceOrCompleteJoin(&context)
     }
 
     /// A member that the group knows joins again.
-    private mutating func rejoin(_ request: JoinRequest, for token: RequestToken, _ desk: inout Desk) {
+    private mutating func rejoin(_ request: JoinRequest, for token: RequestToken, _ context: inout StepContext) {
         let memberID = request.member.memberID
         let hasChanged = members[memberID]?.protocols != request.protocols
         switch state {
@@ -104,24 +104,24 @@ extension Group {
         case .completingRebalance:
             // The answer to its first join was lost.
             let everyone = leader == memberID ? joinedMembers : []
-            return desk.reply(token, .join(.success(joined(as: memberID, leader: leader, members: everyone))))
+            return context.reply(token, .join(.success(joined(as: memberID, leader: leader, members: everyone))))
         case .stable:
-            return desk.reply(token, .join(.success(joined(as: memberID, leader: leader))))
+            return context.reply(token, .join(.success(joined(as: memberID, leader: leader))))
         case .empty, .dead:
             preconditionFailure("group \(id) is \(state) and has member \(memberID)")
         }
         let growth = request.protocols.metadataByteCount - (members[memberID]?.metadataByteCount ?? 0)
-        guard metadataByteCount + growth <= desk.limits.groupMetadataByteCountMax.rawValue else {
-            let limit = desk.limits.groupMetadataByteCountMax
-            return desk.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
+        guard metadataByteCount + growth <= context.limits.groupMetadataByteCountMax.rawValue else {
+            let limit = context.limits.groupMetadataByteCountMax
+            return context.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
         }
-        update(memberID, from: request, for: token, &desk)
-        rebalanceOrCompleteJoin(&desk)
+        update(memberID, from: request, for: token, &context)
+        rebalanceOrCompleteJoin(&context)
     }
 
-    mutating func forgetPending(_ memberID: MemberID, _ desk: inout Desk) {
+    mutating func forgetPending(_ memberID: MemberID, _ context: inout StepContext) {
         guard var pending = pendingMembers.remove(memberID) else { return }
-        desk.timers.cancel(&pending.timer)
+        context.timers.cancel(&pending.timer)
     }
 
     // MARK: Static members
@@ -129,42 +129,42 @@ extension Group {
     /// A static member came back without its id: it goes on under a new one, and who uses the old one is fenced.
     private mutating func replaceStatic(
         _ formerID: MemberID, with newID: MemberID, _ instance: GroupInstanceID, _ request: JoinRequest,
-        for token: RequestToken, _ desk: inout Desk
+        for token: RequestToken, _ context: inout StepContext
     ) {
         guard let former = members[formerID] else { preconditionFailure("\(instance) has no member \(formerID)") }
         let growth = request.protocols.metadataByteCount - former.metadataByteCount
-        guard metadataByteCount + growth <= desk.limits.groupMetadataByteCountMax.rawValue else {
-            let limit = desk.limits.groupMetadataByteCountMax
-            return desk.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
+        guard metadataByteCount + growth <= context.limits.groupMetadataByteCountMax.rawValue else {
+            let limit = context.limits.groupMetadataByteCountMax
+            return context.refuseJoin(token, .groupMetadataTooLarge(limit: limit))
         }
         let leaderBefore = leader
-        rename(formerID, to: newID, &desk)
-        restartSession(of: newID, &desk)
-        update(newID, from: request, for: token, &desk)
+        rename(formerID, to: newID, &context)
+        restartSession(of: newID, &context)
+        update(newID, from: request, for: token, &context)
         switch state {
         case .stable where selectProtocol() == protocolName:
             let replacement = StaticReplacement(
                 token: token, instanceID: instance, former: former, currentID: newID, leaderBefore: leaderBefore,
                 supportsSkippingAssignment: request.supportsSkippingAssignment)
-            desk.append([metadataRecord(assignments: assignments)], then: .staticMember(id, replacement))
+            context.append([metadataRecord(assignments: assignments)], then: .staticMember(id, replacement))
             mayBeInLog = true
         case .stable:
-            rebalanceOrCompleteJoin(&desk)
+            rebalanceOrCompleteJoin(&context)
         case .completingRebalance:
             // The leader may have the old id in its hands: what it assigns would reach nobody.
-            prepareRebalance(&desk)
+            prepareRebalance(&context)
         case .preparingRebalance:
-            completeJoinIfEveryoneIsHere(&desk)
+            completeJoinIfEveryoneIsHere(&context)
         case .empty, .dead:
             preconditionFailure("group \(id) is \(state) and has member \(formerID)")
         }
     }
 
-    private mutating func rename(_ formerID: MemberID, to newID: MemberID, _ desk: inout Desk) {
+    private mutating func rename(_ formerID: MemberID, to newID: MemberID, _ context: inout StepContext) {
         guard let former = members[formerID] else { return }
         let wasLeader = leader == formerID
         let owedSync = former.owesSync
-        remove(formerID, telling: .fencedInstance, &desk)
+        remove(formerID, telling: .fencedInstance, &context)
         var successor = Member(former, id: newID)
         successor.owesSync = owedSync
         if owedSync { owingSyncCount += 1 }
@@ -179,29 +179,29 @@ extension Group {
     }
 
     /// The new id of a static member is durable, or will not be.
-    mutating func settle(_ replacement: StaticReplacement, _ failure: AppendFailure?, _ desk: inout Desk) {
+    mutating func settle(_ replacement: StaticReplacement, _ failure: AppendFailure?, _ context: inout StepContext) {
         // A rebalance that began meanwhile answers the member and writes the group itself.
         guard state == .stable, members[replacement.currentID]?.awaitingJoin == replacement.token else { return }
         let memberID = replacement.currentID
         if let failure {
-            answerJoin(memberID, .failure(failure.refusal), &desk)
-            restore(replacement.former, over: memberID, &desk)
+            answerJoin(memberID, .failure(failure.refusal), &context)
+            restore(replacement.former, over: memberID, &context)
         } else if replacement.supportsSkippingAssignment {
             let leads = leader == memberID
             let answer = joined(
                 as: memberID, leader: leader, skipAssignment: leads, members: leads ? joinedMembers : [])
-            answerJoin(memberID, .success(answer), &desk)
+            answerJoin(memberID, .success(answer), &context)
         } else {
             // An older client would assign anew if it were called leader: it is told the id it had before.
-            answerJoin(memberID, .success(joined(as: memberID, leader: replacement.leaderBefore)), &desk)
+            answerJoin(memberID, .success(joined(as: memberID, leader: replacement.leaderBefore)), &context)
         }
-        restartSession(of: members.contains(memberID) ? memberID : replacement.former.id, &desk)
+        restartSession(of: members.contains(memberID) ? memberID : replacement.former.id, &context)
     }
 
-    private mutating func restore(_ former: Member, over memberID: MemberID, _ desk: inout Desk) {
+    private mutating func restore(_ former: Member, over memberID: MemberID, _ context: inout StepContext) {
         let wasLeader = leader == memberID
         let owedSync = members[memberID]?.owesSync ?? false
-        remove(memberID, telling: .fencedInstance, &desk)
+        remove(memberID, telling: .fencedInstance, &context)
         var restored = Member(former, id: former.id)
         restored.owesSync = owedSync
         if owedSync { owingSyncCount += 1 }
@@ -210,6 +210,6 @@ extension Group {
     }
 }
 
-extension Desk {
+extension StepContext {
     mutating func refuseJoin(_ token: RequestToken, _ refusal: GroupRefusal) { reply(token, .join(.failure(refusal))) }
 }

@@ -8,36 +8,36 @@ extension Group {
     /// - Parameter producer: Whose transaction the commit is part of.
     mutating func commit(
         _ request: OffsetCommitRequest, in producer: (id: ProducerID, epoch: ProducerEpoch)? = nil,
-        for token: RequestToken, _ desk: inout Desk
+        for token: RequestToken, _ context: inout StepContext
     ) {
         do throws(GroupRefusal) {
             try validateCommit(request, isTransactional: producer != nil)
-            try desk.checkRoomForAppend()
+            try context.checkRoomForAppend()
         } catch {
-            return desk.reply(token, .commitOffsets(.failure(error)))
+            return context.reply(token, .commitOffsets(.failure(error)))
         }
         if state == .stable || state == .preparingRebalance {
-            restartSession(of: request.member.memberID, &desk)
+            restartSession(of: request.member.memberID, &context)
         }
-        let expiresAt = request.retentionMilliseconds.map { desk.wall.advanced(byMilliseconds: $0) } ?? .none
+        let expiresAt = request.retentionMilliseconds.map { context.wall.advanced(byMilliseconds: $0) } ?? .none
         var records: [GroupRecord] = []
         let results = request.partitions.map { partition in
             let metadata = partition.metadata ?? ""
-            let limit = desk.limits.offsetMetadataLengthMax
+            let limit = context.limits.offsetMetadataLengthMax
             guard metadata.utf16.count <= limit, metadata.utf8.count <= textByteCountMax else {
                 return PartitionResult(
                     partition: partition.partition, refusal: .offsetMetadataTooLarge(limit: limit))
             }
             let committed = CommittedOffset(
                 offset: partition.offset, leaderEpoch: partition.leaderEpoch, metadata: metadata,
-                committedAt: desk.wall, expiresAt: expiresAt, topicID: partition.topicID)
+                committedAt: context.wall, expiresAt: expiresAt, topicID: partition.topicID)
             records.append(.offsetCommitted(id, partition.partition, committed))
             return PartitionResult(partition: partition.partition, refusal: nil)
         }
-        guard !records.isEmpty else { return desk.reply(token, .commitOffsets(.success(results))) }
-        guard let producer else { return send(records, then: .commitReply(token, results), &desk) }
+        guard !records.isEmpty else { return context.reply(token, .commitOffsets(.success(results))) }
+        guard let producer else { return send(records, then: .commitReply(token, results), &context) }
         noteSent(records, in: producer.id)
-        desk.append(records, in: producer.id, producer.epoch, then: .commitReply(token, results))
+        context.append(records, in: producer.id, producer.epoch, then: .commitReply(token, results))
     }
 
     private func validateCommit(_ request: OffsetCommitRequest, isTransactional: Bool) throws(GroupRefusal) {
@@ -83,12 +83,12 @@ extension Group {
         return FetchedOffsets.Partition(partition: partition, committed: nil, isUnstable: true)
     }
 
-    mutating func deleteOffsets(_ request: OffsetDeleteRequest, for token: RequestToken, _ desk: inout Desk) {
+    mutating func deleteOffsets(_ request: OffsetDeleteRequest, for token: RequestToken, _ context: inout StepContext) {
         do throws(GroupRefusal) {
             try validateOffsetDelete()
-            try desk.checkRoomForAppend()
+            try context.checkRoomForAppend()
         } catch {
-            return desk.reply(token, .deleteOffsets(.failure(error)))
+            return context.reply(token, .deleteOffsets(.failure(error)))
         }
         var records: [GroupRecord] = []
         let results = request.partitions.map { partition in
@@ -98,8 +98,8 @@ extension Group {
             if offsets.mayContain(partition) { records.append(.offsetRemoved(id, partition)) }
             return PartitionResult(partition: partition, refusal: nil)
         }
-        guard !records.isEmpty else { return desk.reply(token, .deleteOffsets(.success(results))) }
-        send(records, then: .deleteOffsetsReply(token, results), &desk)
+        guard !records.isEmpty else { return context.reply(token, .deleteOffsets(.success(results))) }
+        send(records, then: .deleteOffsetsReply(token, results), &context)
     }
 
     private func validateOffsetDelete() throws(GroupRefusal) {
@@ -112,9 +112,10 @@ extension Group {
         }
     }
 
-    private mutating func send(_ records: [GroupRecord], then continuation: Continuation, _ desk: inout Desk) {
+    private mutating func send(_ records: [GroupRecord], then continuation: Continuation, _ context: inout StepContext)
+    {
         noteSent(records)
-        desk.append(records, then: continuation)
+        context.append(records, then: continuation)
     }
 
     /// Records of this group are on their way to the log.

@@ -4,27 +4,27 @@ internal import Primitives
 
 extension Group {
     /// A member asks for its assignment; the leader brings everyone's.
-    mutating func sync(_ request: SyncRequest, for token: RequestToken, _ desk: inout Desk) {
+    mutating func sync(_ request: SyncRequest, for token: RequestToken, _ context: inout StepContext) {
         let memberID = request.member.memberID
         do throws(GroupRefusal) {
             try validate(request)
-            if leader == memberID, state == .completingRebalance { try checkSize(of: request, desk) }
+            if leader == memberID, state == .completingRebalance { try checkSize(of: request, context) }
         } catch {
-            return desk.reply(token, .sync(.failure(error)))
+            return context.reply(token, .sync(.failure(error)))
         }
         switch state {
         case .preparingRebalance:
-            desk.reply(token, .sync(.failure(.rebalanceInProgress)))
+            context.reply(token, .sync(.failure(.rebalanceInProgress)))
         case .completingRebalance:
             if let overtaken = members[memberID]?.awaitingSync {
-                desk.reply(overtaken, .sync(.failure(.rebalanceInProgress)))
+                context.reply(overtaken, .sync(.failure(.rebalanceInProgress)))
             }
             members[memberID]?.awaitingSync = token
-            paySync(memberID, &desk)
-            if leader == memberID { store(request.assignments, &desk) }
+            paySync(memberID, &context)
+            if leader == memberID { store(request.assignments, &context) }
         case .stable:
-            paySync(memberID, &desk)
-            answerSync(token, of: memberID, &desk)
+            paySync(memberID, &context)
+            answerSync(token, of: memberID, &context)
         case .empty, .dead:
             preconditionFailure("group \(id) is \(state) and has member \(memberID)")
         }
@@ -41,23 +41,23 @@ extension Group {
         else { throw .inconsistentProtocol }
     }
 
-    private func checkSize(of request: SyncRequest, _ desk: Desk) throws(GroupRefusal) {
-        try desk.checkRoomForAppend()
+    private func checkSize(of request: SyncRequest, _ context: StepContext) throws(GroupRefusal) {
+        try context.checkRoomForAppend()
         let byteCount = request.assignments.reduce(0) { $0 + $1.bytes.count }
-        let limit = desk.limits.groupMetadataByteCountMax
+        let limit = context.limits.groupMetadataByteCountMax
         guard byteCount <= limit.rawValue else { throw .groupMetadataTooLarge(limit: limit) }
     }
 
-    private mutating func paySync(_ memberID: MemberID, _ desk: inout Desk) {
+    private mutating func paySync(_ memberID: MemberID, _ context: inout StepContext) {
         if members[memberID]?.owesSync == true {
             members[memberID]?.owesSync = false
             owingSyncCount -= 1
         }
-        if owingSyncCount == 0 { desk.timers.cancel(&syncTimer) }
+        if owingSyncCount == 0 { context.timers.cancel(&syncTimer) }
     }
 
     /// Writes the leader's assignments; who is left out is assigned nothing, strangers are dropped.
-    private mutating func store(_ assignments: [SyncRequest.Assignment], _ desk: inout Desk) {
+    private mutating func store(_ assignments: [SyncRequest.Assignment], _ context: inout StepContext) {
         guard storingGeneration != generation else { return }
         storingGeneration = generation
         var assigned: [MemberID: SharedBytes] = [:]
@@ -65,52 +65,53 @@ extension Group {
             assigned[assignment.memberID] = assignment.bytes
         }
         mayBeInLog = true
-        desk.append([metadataRecord(assignments: assigned)], then: .assignments(id, generation, assigned))
+        context.append([metadataRecord(assignments: assigned)], then: .assignments(id, generation, assigned))
     }
 
     /// The assignments of `generation` are durable, or will not be.
     mutating func settle(
-        _ assigned: [MemberID: SharedBytes], of generation: GenerationID, _ failure: AppendFailure?, _ desk: inout Desk
+        _ assigned: [MemberID: SharedBytes], of generation: GenerationID, _ failure: AppendFailure?,
+        _ context: inout StepContext
     ) {
         guard state == .completingRebalance, generation == self.generation else { return }
         storingGeneration = nil
         if let failure {
-            giveOutAssignments([:], refusing: failure.refusal, &desk)
-            prepareRebalance(&desk)
+            giveOutAssignments([:], refusing: failure.refusal, &context)
+            prepareRebalance(&context)
         } else {
-            giveOutAssignments(assigned, refusing: nil, &desk)
-            enter(.stable, at: desk.wall)
-            desk.counts.completedRebalances += 1
+            giveOutAssignments(assigned, refusing: nil, &context)
+            enter(.stable, at: context.wall)
+            context.counts.completedRebalances += 1
         }
     }
 
     /// Sets every member's assignment and answers those that wait for it; their sessions run again.
     mutating func giveOutAssignments(
-        _ assigned: [MemberID: SharedBytes], refusing refusal: GroupRefusal?, _ desk: inout Desk
+        _ assigned: [MemberID: SharedBytes], refusing refusal: GroupRefusal?, _ context: inout StepContext
     ) {
         for memberID in members.keys {
             members[memberID]?.assignment = assigned[memberID] ?? .empty
             guard let token = members[memberID]?.awaitingSync else { continue }
             members[memberID]?.awaitingSync = nil
             if let refusal {
-                desk.reply(token, .sync(.failure(refusal)))
+                context.reply(token, .sync(.failure(refusal)))
             } else {
-                answerSync(token, of: memberID, &desk)
+                answerSync(token, of: memberID, &context)
             }
-            restartSession(of: memberID, &desk)
+            restartSession(of: memberID, &context)
         }
     }
 
-    private func answerSync(_ token: RequestToken, of memberID: MemberID, _ desk: inout Desk) {
+    private func answerSync(_ token: RequestToken, of memberID: MemberID, _ context: inout StepContext) {
         let answer = SyncedGroup(
             protocolType: protocolType, protocolName: protocolName,
             assignment: members[memberID]?.assignment ?? .empty)
-        desk.reply(token, .sync(.success(answer)))
+        context.reply(token, .sync(.success(answer)))
     }
 
     // MARK: Heartbeat and leaving
 
-    mutating func heartbeat(_ request: HeartbeatRequest, _ desk: inout Desk) -> GroupRefusal? {
+    mutating func heartbeat(_ request: HeartbeatRequest, _ context: inout StepContext) -> GroupRefusal? {
         guard state != .dead else { return .coordinatorNotAvailable }
         do throws(GroupRefusal) {
             try validate(request.member)
@@ -118,32 +119,32 @@ extension Group {
             return error
         }
         guard request.generation == generation else { return .illegalGeneration(current: generation) }
-        restartSession(of: request.member.memberID, &desk)
+        restartSession(of: request.member.memberID, &context)
         return state == .preparingRebalance ? .rebalanceInProgress : nil
     }
 
-    mutating func leave(_ leaving: [MemberIdentity], _ desk: inout Desk) -> [LeftMember] {
-        let left = leaving.map { LeftMember(identity: $0, refusal: leave($0, &desk)) }
+    mutating func leave(_ leaving: [MemberIdentity], _ context: inout StepContext) -> [LeftMember] {
+        let left = leaving.map { LeftMember(identity: $0, refusal: leave($0, &context)) }
         guard left.contains(where: { $0.refusal == nil }) else { return left }
         switch state {
-        case .stable, .completingRebalance: prepareRebalance(&desk)
-        case .preparingRebalance: completeJoinIfEveryoneIsHere(&desk)
+        case .stable, .completingRebalance: prepareRebalance(&context)
+        case .preparingRebalance: completeJoinIfEveryoneIsHere(&context)
         case .empty, .dead: break
         }
         return left
     }
 
-    private mutating func leave(_ identity: MemberIdentity, _ desk: inout Desk) -> GroupRefusal? {
+    private mutating func leave(_ identity: MemberIdentity, _ context: inout StepContext) -> GroupRefusal? {
         if identity.memberID == .unknown {
             // An administrator removes a static member whose id nobody knows.
             guard let instance = identity.instanceID, let memberID = staticMembers[instance] else {
                 return .unknownMember
             }
-            remove(memberID, telling: .unknownMember, &desk)
+            remove(memberID, telling: .unknownMember, &context)
             return nil
         }
         if pendingMembers.contains(identity.memberID) {
-            forgetPending(identity.memberID, &desk)
+            forgetPending(identity.memberID, &context)
             return nil
         }
         do throws(GroupRefusal) {
@@ -151,7 +152,7 @@ extension Group {
         } catch {
             return error
         }
-        remove(identity.memberID, telling: .unknownMember, &desk)
+        remove(identity.memberID, telling: .unknownMember, &context)
         return nil
     }
 }

@@ -119,17 +119,17 @@ struct Group: Sendable {
     }
 
     /// Takes a member out of the tables and tells whoever still waits in its name.
-    mutating func remove(_ id: MemberID, telling refusal: GroupRefusal, _ desk: inout Desk) {
+    mutating func remove(_ id: MemberID, telling refusal: GroupRefusal, _ context: inout StepContext) {
         guard var member = members.remove(id) else { return }
         count(member.protocols, by: -1)
         if let instance = member.instanceID, staticMembers[instance] == id { staticMembers[instance] = nil }
         if member.owesSync { owingSyncCount -= 1 }
         if let token = member.awaitingJoin {
             awaitingJoinCount -= 1
-            desk.reply(token, .join(.failure(refusal)))
+            context.reply(token, .join(.failure(refusal)))
         }
-        if let token = member.awaitingSync { desk.reply(token, .sync(.failure(refusal))) }
-        desk.timers.cancel(&member.sessionTimer)
+        if let token = member.awaitingSync { context.reply(token, .sync(.failure(refusal))) }
+        context.timers.cancel(&member.sessionTimer)
         if leader == id { leader = members.firstKey }
     }
 
@@ -142,7 +142,9 @@ struct Group: Sendable {
     }
 
     /// Takes over what a member sends when it joins again, and parks its request.
-    mutating func update(_ id: MemberID, from request: JoinRequest, for token: RequestToken, _ desk: inout Desk) {
+    mutating func update(
+        _ id: MemberID, from request: JoinRequest, for token: RequestToken, _ context: inout StepContext
+    ) {
         guard let formerProtocols = members[id]?.protocols else { return }
         count(formerProtocols, by: -1)
         count(request.protocols, by: 1)
@@ -150,7 +152,7 @@ struct Group: Sendable {
         members[id]?.rebalanceTimeoutMilliseconds = request.rebalanceTimeoutMilliseconds
         members[id]?.sessionTimeoutMilliseconds = request.sessionTimeoutMilliseconds
         if let overtaken = members[id]?.awaitingJoin {
-            desk.reply(overtaken, .join(.failure(.rebalanceInProgress)))
+            context.reply(overtaken, .join(.failure(.rebalanceInProgress)))
         } else {
             awaitingJoinCount += 1
         }
@@ -158,11 +160,12 @@ struct Group: Sendable {
     }
 
     /// Answers the parked JoinGroup of a member, if there is one.
-    mutating func answerJoin(_ id: MemberID, _ result: Result<JoinedGroup, GroupRefusal>, _ desk: inout Desk) {
+    mutating func answerJoin(_ id: MemberID, _ result: Result<JoinedGroup, GroupRefusal>, _ context: inout StepContext)
+    {
         guard let token = members[id]?.awaitingJoin else { return }
         members[id]?.awaitingJoin = nil
         awaitingJoinCount -= 1
-        desk.reply(token, .join(result))
+        context.reply(token, .join(result))
     }
 
     /// Whether the request may speak for the member.
@@ -174,14 +177,14 @@ struct Group: Sendable {
         guard members.contains(member.memberID) else { throw .unknownMember }
     }
 
-    mutating func restartSession(of id: MemberID, _ desk: inout Desk) {
+    mutating func restartSession(of id: MemberID, _ context: inout StepContext) {
         guard let timeout = members[id]?.sessionTimeoutMilliseconds else { return }
-        restartSession(of: id, inMilliseconds: Int64(timeout), &desk)
+        restartSession(of: id, inMilliseconds: Int64(timeout), &context)
     }
 
-    mutating func restartSession(of id: MemberID, inMilliseconds timeout: Int64, _ desk: inout Desk) {
+    mutating func restartSession(of id: MemberID, inMilliseconds timeout: Int64, _ context: inout StepContext) {
         guard var timer = members[id].map(\.sessionTimer) else { return }
-        desk.timers.set(&timer, to: desk.deadline(inMilliseconds: timeout), for: .session(self.id, id))
+        context.timers.set(&timer, to: context.deadline(inMilliseconds: timeout), for: .session(self.id, id))
         members[id]?.sessionTimer = timer
     }
 

@@ -5,9 +5,9 @@ internal import Primitives
 extension GroupCoordinator {
     /// The log has answered an append; after resigning, late answers mean nothing.
     mutating func settle(_ ticket: AppendTicket, _ failure: AppendFailure?) {
-        precondition(desk.wasIssued(ticket), "append \(ticket) was never asked for")
-        guard let pending = desk.appends.remove(ticket) else { return }
-        if failure == nil, let earlier = desk.appends.firstKey {
+        precondition(context.wasIssued(ticket), "append \(ticket) was never asked for")
+        guard let pending = context.appends.remove(ticket) else { return }
+        if failure == nil, let earlier = context.appends.firstKey {
             precondition(ticket < earlier, "append \(ticket) is durable before append \(earlier)")
         }
         for record in pending.records { settle(record, in: pending.producerID, isDurable: failure == nil) }
@@ -19,16 +19,16 @@ extension GroupCoordinator {
         let id = record.group
         switch record {
         case .offsetCommitted(_, let partition, let committed):
-            let order = desk.nextOrder()
+            let order = context.nextOrder()
             if let producer {
                 groups[id]?.pendingOffsets.settle(
                     partition, committed, in: producer, order: order, isDurable: isDurable)
             } else {
                 groups[id]?.offsets.settle(partition, committed, order: order, isDurable: isDurable)
-                if isDurable { desk.counts.committedOffsets += 1 }
+                if isDurable { context.counts.committedOffsets += 1 }
             }
         case .offsetRemoved(_, let partition):
-            groups[id]?.offsets.settle(partition, nil, order: desk.nextOrder(), isDurable: isDurable)
+            groups[id]?.offsets.settle(partition, nil, order: context.nextOrder(), isDurable: isDurable)
         case .groupChanged:
             break
         case .groupRemoved:
@@ -47,7 +47,7 @@ extension GroupCoordinator {
         for id in groupsOfProducer.removeValue(forKey: producer) ?? [] {
             for (partition, offset, order) in groups[id]?.pendingOffsets.take(of: producer) ?? [] where committed {
                 groups[id]?.offsets.materialize(partition, offset, order: order)
-                desk.counts.committedOffsets += 1
+                context.counts.committedOffsets += 1
             }
             forgetIfNothingIsLeft(of: id)
         }
@@ -65,16 +65,16 @@ extension GroupCoordinator {
         case .nothing:
             break
         case .commitReply(let token, let results):
-            desk.reply(token, .commitOffsets(.success(results.settled(failure))))
+            context.reply(token, .commitOffsets(.success(results.settled(failure))))
         case .deleteOffsetsReply(let token, let results):
-            desk.reply(token, .deleteOffsets(.success(results.settled(failure))))
+            context.reply(token, .deleteOffsets(.success(results.settled(failure))))
         case .deleteGroupsReply(let token, let results):
             let settled = results.map { DeletedGroup(group: $0.group, refusal: $0.refusal ?? failure?.refusal) }
-            desk.reply(token, .deleteGroups(settled))
+            context.reply(token, .deleteGroups(settled))
         case .assignments(let id, let generation, let assigned):
-            groups[id]?.settle(assigned, of: generation, failure, &desk)
+            groups[id]?.settle(assigned, of: generation, failure, &context)
         case .staticMember(let id, let replacement):
-            groups[id]?.settle(replacement, failure, &desk)
+            groups[id]?.settle(replacement, failure, &context)
         }
     }
 
@@ -82,12 +82,12 @@ extension GroupCoordinator {
 
     /// Removes what is past its retention, and groups that have neither members nor offsets left.
     mutating func expireOffsets() {
-        guard desk.appends.count < desk.limits.appendsInFlightMax else { return }
+        guard context.appends.count < context.limits.appendsInFlightMax else { return }
         var tombstones: [GroupRecord] = []
         for id in groups.keys {
             guard let group = groups[id], group.state != .dead else { continue }
-            let (expired, leavesNone) = group.expiredOffsets(at: desk.wall, desk.limits)
-            desk.counts.expiredOffsets += expired.count
+            let (expired, leavesNone) = group.expiredOffsets(at: context.wall, context.limits)
+            context.counts.expiredOffsets += expired.count
             if leavesNone, group.state == .empty, group.pendingMembers.isEmpty, group.mayBeInLog {
                 tombstones += makeDead(id, removing: expired)
             } else {
@@ -103,7 +103,7 @@ extension GroupCoordinator {
         for id in groups.keys {
             guard let group = groups[id], group.state != .dead else { continue }
             let partitions = sorted.flatMap { group.offsets.partitions(of: $0) }
-            desk.counts.expiredOffsets += partitions.count
+            context.counts.expiredOffsets += partitions.count
             tombstones += removeOffsets(partitions, of: id)
         }
         appendInParts(tombstones)
@@ -118,8 +118,8 @@ extension GroupCoordinator {
     private mutating func appendInParts(_ records: [GroupRecord]) {
         var rest = records[...]
         while !rest.isEmpty {
-            desk.append(Array(rest.prefix(desk.limits.tombstonesPerAppendMax)), then: .nothing)
-            rest = rest.dropFirst(desk.limits.tombstonesPerAppendMax)
+            context.append(Array(rest.prefix(context.limits.tombstonesPerAppendMax)), then: .nothing)
+            rest = rest.dropFirst(context.limits.tombstonesPerAppendMax)
         }
     }
 }

@@ -3,18 +3,18 @@
 internal import Primitives
 
 extension GroupCoordinator {
-    mutating func take(_ request: GroupRequest, for token: RequestToken) {
+    mutating func handleRequest(_ request: GroupRequest, for token: RequestToken) {
         switch request {
         case .join(let request): join(request, for: token)
         case .sync(let request): sync(request, for: token)
-        case .heartbeat(let request): desk.reply(token, .heartbeat(heartbeat(request)))
-        case .leave(let request): desk.reply(token, .leave(leave(request)))
+        case .heartbeat(let request): context.reply(token, .heartbeat(heartbeat(request)))
+        case .leave(let request): context.reply(token, .leave(leave(request)))
         case .commitOffsets(let request): commit(request, for: token)
         case .commitTransactionalOffsets(let request): commit(request, for: token)
-        case .fetchOffsets(let requests): desk.reply(token, .fetchOffsets(requests.map { fetch($0) }))
+        case .fetchOffsets(let requests): context.reply(token, .fetchOffsets(requests.map { fetch($0) }))
         case .deleteOffsets(let request): deleteOffsets(request, for: token)
-        case .describe(let ids): desk.reply(token, .describe(ids.map { description(of: $0) }))
-        case .list(let request): desk.reply(token, .list(.success(list(request))))
+        case .describe(let ids): context.reply(token, .describe(ids.map { description(of: $0) }))
+        case .list(let request): context.reply(token, .list(.success(list(request))))
         case .deleteGroups(let ids): deleteGroups(ids, for: token)
         }
     }
@@ -25,13 +25,13 @@ extension GroupCoordinator {
         var request = request
         request.protocols = request.protocols.withoutDuplicates
         do throws(GroupRefusal) {
-            try desk.limits.check(request)
-            try desk.checkRoomForAppend()
+            try context.limits.check(request)
+            try context.checkRoomForAppend()
             try createGroup(for: request)
         } catch {
-            return desk.reply(token, .join(.failure(error)))
+            return context.reply(token, .join(.failure(error)))
         }
-        groups[request.group]?.join(request, for: token, &desk)
+        groups[request.group]?.join(request, for: token, &context)
         forgetIfNothingIsLeft(of: request.group)
     }
 
@@ -42,23 +42,23 @@ extension GroupCoordinator {
     }
 
     private mutating func makeGroup(_ id: GroupID) throws(GroupRefusal) {
-        let capacity = desk.limits.groupCountMax
+        let capacity = context.limits.groupCountMax
         guard groups.count < capacity else { throw .tooManyGroups(capacity: capacity) }
-        groups.insert(Group(id, at: desk.wall), for: id)
+        groups.insert(Group(id, at: context.wall), for: id)
     }
 
     private mutating func sync(_ request: SyncRequest, for token: RequestToken) {
-        guard request.group.byteCount > 0 else { return desk.reply(token, .sync(.failure(.invalidGroupID))) }
+        guard request.group.byteCount > 0 else { return context.reply(token, .sync(.failure(.invalidGroupID))) }
         guard let state = groups[request.group]?.state, state != .empty else {
-            return desk.reply(token, .sync(.failure(.unknownMember)))
+            return context.reply(token, .sync(.failure(.unknownMember)))
         }
-        groups[request.group]?.sync(request, for: token, &desk)
+        groups[request.group]?.sync(request, for: token, &context)
     }
 
     private mutating func heartbeat(_ request: HeartbeatRequest) -> GroupRefusal? {
         guard request.group.byteCount > 0 else { return .invalidGroupID }
         guard groups.contains(request.group) else { return .unknownMember }
-        return groups[request.group]?.heartbeat(request, &desk)
+        return groups[request.group]?.heartbeat(request, &context)
     }
 
     private mutating func leave(_ request: LeaveRequest) -> Result<[LeftMember], GroupRefusal> {
@@ -68,39 +68,39 @@ extension GroupCoordinator {
         }
         guard state != .dead else { return .failure(.coordinatorNotAvailable) }
         defer { forgetIfNothingIsLeft(of: request.group) }
-        return .success(groups[request.group]?.leave(request.members, &desk) ?? [])
+        return .success(groups[request.group]?.leave(request.members, &context) ?? [])
     }
 
     // MARK: Offsets
 
     private mutating func commit(_ request: OffsetCommitRequest, for token: RequestToken) {
         do throws(GroupRefusal) {
-            try desk.limits.check(request)
+            try context.limits.check(request)
             if !groups.contains(request.group) {
                 guard request.generation < .zero else { throw .groupNotFound }
                 try makeGroup(request.group)
             }
         } catch {
-            return desk.reply(token, .commitOffsets(.failure(error)))
+            return context.reply(token, .commitOffsets(.failure(error)))
         }
-        groups[request.group]?.commit(request, for: token, &desk)
+        groups[request.group]?.commit(request, for: token, &context)
         forgetIfNothingIsLeft(of: request.group)
     }
 
     private mutating func commit(_ request: TransactionalCommitRequest, for token: RequestToken) {
         let group = request.offsets.group
         do throws(GroupRefusal) {
-            try desk.limits.check(request.offsets)
+            try context.limits.check(request.offsets)
             if !groups.contains(group) {
                 guard request.offsets.generation < .zero else { throw .illegalGeneration(current: .none) }
                 try makeGroup(group)
             }
         } catch {
-            return desk.reply(token, .commitOffsets(.failure(error)))
+            return context.reply(token, .commitOffsets(.failure(error)))
         }
         noteTransaction(of: request.producerID, in: group)
         groups[group]?.commit(
-            request.offsets, in: (request.producerID, request.producerEpoch), for: token, &desk)
+            request.offsets, in: (request.producerID, request.producerEpoch), for: token, &context)
         forgetIfNothingIsLeft(of: group)
     }
 
@@ -117,9 +117,9 @@ extension GroupCoordinator {
 
     private mutating func deleteOffsets(_ request: OffsetDeleteRequest, for token: RequestToken) {
         guard groups.contains(request.group) else {
-            return desk.reply(token, .deleteOffsets(.failure(.groupNotFound)))
+            return context.reply(token, .deleteOffsets(.failure(.groupNotFound)))
         }
-        groups[request.group]?.deleteOffsets(request, for: token, &desk)
+        groups[request.group]?.deleteOffsets(request, for: token, &context)
     }
 
     // MARK: Administration
@@ -160,15 +160,15 @@ extension GroupCoordinator {
         var results: [DeletedGroup] = []
         for id in ids {
             do throws(GroupRefusal) {
-                try desk.checkRoomForAppend()
+                try context.checkRoomForAppend()
                 records += try bury(id)
                 results.append(DeletedGroup(group: id, refusal: nil))
             } catch {
                 results.append(DeletedGroup(group: id, refusal: error))
             }
         }
-        guard !records.isEmpty else { return desk.reply(token, .deleteGroups(results)) }
-        desk.append(records, then: .deleteGroupsReply(token, results))
+        guard !records.isEmpty else { return context.reply(token, .deleteGroups(results)) }
+        context.append(records, then: .deleteGroupsReply(token, results))
     }
 
     /// Makes an empty group dead and returns the tombstones that end it.
@@ -186,7 +186,7 @@ extension GroupCoordinator {
     mutating func makeDead(_ id: GroupID, removing partitions: [TopicPartition]) -> [GroupRecord] {
         let records = partitions.map { GroupRecord.offsetRemoved(id, $0) } + [.groupRemoved(id)]
         groups[id]?.noteSent(records)
-        groups[id]?.enter(.dead, at: desk.wall)
+        groups[id]?.enter(.dead, at: context.wall)
         return records
     }
 }

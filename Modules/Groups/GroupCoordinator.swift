@@ -18,7 +18,7 @@ public struct GroupCoordinator: Sendable {
 
     private(set) var phase = Phase.loading
     var groups = OrderedTable<GroupID, Group>()
-    var desk: Desk
+    var context: StepContext
     /// Groups that offsets of a producer's open transaction are for.
     var groupsOfProducer: [ProducerID: [GroupID]] = [:]
     private var retentionTimer: TimerHandle?
@@ -27,13 +27,13 @@ public struct GroupCoordinator: Sendable {
     /// - Parameter entropy: Names members. Seed it from the system's randomness: whoever guesses a member id can act
     ///   for the member.
     public init(limits: GroupLimits, entropy: Entropy) {
-        desk = Desk(limits: limits, entropy: entropy)
+        context = StepContext(limits: limits, entropy: entropy)
     }
 
     /// The earliest moment at which `.timePassed` may change something; nil while nothing waits.
-    public var nextDeadline: Instant? { desk.timers.next }
+    public var nextDeadline: Instant? { context.timers.next }
 
-    public var counts: GroupCounts { desk.counts }
+    public var counts: GroupCounts { context.counts }
 
     /// Groups held, those that only store offsets included.
     public var groupCount: Int { groups.count }
@@ -45,22 +45,22 @@ public struct GroupCoordinator: Sendable {
     ///   - wall: goes into records and decides what has expired.
     ///   - effects: what to do is appended, in the order to do it.
     public mutating func step(_ event: Event, at now: Instant, wall: Timestamp, into effects: inout [Effect]) {
-        desk.now = now
-        desk.wall = wall
-        swap(&desk.effects, &effects)
-        take(event)
-        swap(&desk.effects, &effects)
+        context.now = now
+        context.wall = wall
+        swap(&context.effects, &effects)
+        handleEvent(event)
+        swap(&context.effects, &effects)
     }
 
-    private mutating func take(_ event: Event) {
+    private mutating func handleEvent(_ event: Event) {
         switch event {
         case .loaded: begin()
         case .resigned: resign()
         case .requested(let token, let request):
             guard phase == .serving else {
-                return desk.reply(token, phase == .loading ? request.postponed : request.refused(.notCoordinator))
+                return context.reply(token, phase == .loading ? request.postponed : request.refused(.notCoordinator))
             }
-            take(request, for: token)
+            handleRequest(request, for: token)
         case .appended(let ticket): settle(ticket, nil)
         case .appendFailed(let ticket, let failure): settle(ticket, failure)
         case .transactionEnded(let producer, let committed):
@@ -83,12 +83,12 @@ public struct GroupCoordinator: Sendable {
         case .offsetCommitted(_, let partition, let committed):
             if !groups.contains(id) { groups.insert(Group(id, at: .none), for: id) }
             groups[id]?.mayBeInLog = true
-            let order = desk.nextOrder()
+            let order = context.nextOrder()
             guard let producer else { groups[id]?.offsets.replay(partition, committed, order: order); return }
             groups[id]?.pendingOffsets.replay(partition, committed, in: producer, order: order)
             noteTransaction(of: producer, in: id)
         case .offsetRemoved(_, let partition):
-            groups[id]?.offsets.replay(partition, nil, order: desk.nextOrder())
+            groups[id]?.offsets.replay(partition, nil, order: context.nextOrder())
         case .groupChanged(_, let metadata):
             if !groups.contains(id) { groups.insert(Group(id, at: .none), for: id) }
             groups[id]?.load(metadata)
@@ -110,9 +110,9 @@ public struct GroupCoordinator: Sendable {
         phase = .serving
         for id in groups.keys {
             guard let members = groups[id]?.members.keys, !members.isEmpty else { continue }
-            for member in members { groups[id]?.restartSession(of: member, &desk) }
+            for member in members { groups[id]?.restartSession(of: member, &context) }
             // The bound was lowered: whoever joins first stays.
-            if members.count > desk.limits.memberCountMax { groups[id]?.prepareRebalance(&desk) }
+            if members.count > context.limits.memberCountMax { groups[id]?.prepareRebalance(&context) }
         }
         startRetentionTimer()
         removeOffsets(of: topicsDeletedWhileLoading)
@@ -128,25 +128,25 @@ public struct GroupCoordinator: Sendable {
     }
 
     private mutating func resign() {
-        for ticket in desk.appends.keys {
-            switch desk.appends.remove(ticket)?.continuation {
+        for ticket in context.appends.keys {
+            switch context.appends.remove(ticket)?.continuation {
             case .some(let reply) where !reply.isAboutMembers: answer(reply, .leadershipLost)
             default: break
             }
         }
         // Whoever waits for an append about members is parked in its group.
         for id in groups.keys {
-            groups[id]?.dismiss(telling: .notCoordinator, &desk)
+            groups[id]?.dismiss(telling: .notCoordinator, &context)
             groups.remove(id)
         }
-        desk.timers.cancel(&retentionTimer)
+        context.timers.cancel(&retentionTimer)
         phase = .resigned
     }
 
     /// The group has no membership in the log any more; offsets that are still there stay readable.
     mutating func forgetMembership(of id: GroupID) {
         guard var group = groups.remove(id) else { return }
-        group.dismiss(telling: .unknownMember, &desk)
+        group.dismiss(telling: .unknownMember, &context)
         guard !group.offsets.isEmpty || !group.pendingOffsets.isEmpty else { return }
         var rest = Group(id, at: .none)
         (rest.offsets, rest.pendingOffsets) = (group.offsets, group.pendingOffsets)
@@ -157,18 +157,18 @@ public struct GroupCoordinator: Sendable {
     // MARK: Time
 
     private mutating func startRetentionTimer() {
-        let deadline = desk.deadline(inMilliseconds: desk.limits.retentionCheckIntervalMilliseconds)
-        desk.timers.set(&retentionTimer, to: deadline, for: .retentionCheck)
+        let deadline = context.deadline(inMilliseconds: context.limits.retentionCheckIntervalMilliseconds)
+        context.timers.set(&retentionTimer, to: deadline, for: .retentionCheck)
     }
 
     private mutating func passTime() {
-        while let due = desk.timers.popDue(at: desk.now) {
+        while let due = context.timers.popDue(at: context.now) {
             switch due {
             case .session(let id, let member):
-                groups[id]?.sessionExpired(member, &desk)
+                groups[id]?.sessionExpired(member, &context)
                 forgetIfNothingIsLeft(of: id)
-            case .rebalance(let id): groups[id]?.rebalanceTimeCame(&desk)
-            case .sync(let id): groups[id]?.syncTimeCame(&desk)
+            case .rebalance(let id): groups[id]?.rebalanceTimeCame(&context)
+            case .sync(let id): groups[id]?.syncTimeCame(&context)
             case .retentionCheck:
                 retentionTimer = nil
                 expireOffsets()
@@ -222,7 +222,7 @@ extension GroupCoordinator {
             group.members.forEach { _, member in owned += member.sessionTimer == nil ? 0 : 1 }
             group.pendingMembers.forEach { _, pending in owned += pending.timer == nil ? 0 : 1 }
         }
-        return (desk.timers.count, owned)
+        return (context.timers.count, owned)
     }
 
     /// Traps where the counts that groups keep do not fit what they count.

@@ -51,7 +51,7 @@ public enum AppendAnswer: Hashable, Sendable {
     /// The follower's whole log is a beginning of the leader's, but for what retention took. Sent again as more of it becomes durable.
     case accepted(logEnd: Offset, durableEnd: Offset, logStart: Offset = .zero)
     /// The logs do not agree at `previous`; nothing was appended.
-    case diverged(ReplicaStanding)
+    case diverged(ReplicaStatus)
     /// A newer leader is known.
     case fenced(current: LeaderEpoch)
     /// The follower does not know the partition, or not yet.

@@ -27,9 +27,9 @@ struct FollowerProgress: Sendable {
         /// To be asked whether the logs end alike.
         case comparing
         /// To be ordered to change the log it said it had.
-        case ordering(AppendOrder, previous: OffsetAndEpoch, because: ReplicaStanding)
+        case ordering(AppendOrder, previous: OffsetAndEpoch, because: ReplicaStatus)
         /// Asked, or ordered because of what it said, and not answered.
-        case waiting(because: ReplicaStanding?)
+        case waiting(because: ReplicaStatus?)
         /// The log ends at or before `next` and agrees; `reading` names the plan whose batches the driver reads.
         case copying(reading: UInt64?)
     }

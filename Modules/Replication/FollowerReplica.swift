@@ -33,31 +33,31 @@ public struct FollowerReplica: Sendable {
     ///
     /// After `.cut` and `.restart` are carried out and reported with `discarded`, ask again with the new standing.
     public mutating func decide(
-        on header: AppendHeader, standing: ReplicaStanding, epochs: some EpochTable
+        on header: AppendHeader, status: ReplicaStatus, epochs: some EpochTable
     ) -> FollowerDecision {
         guard header.leaderEpoch >= leaderEpoch else { return .answer(.fenced(current: leaderEpoch)) }
         follow(header.leaderEpoch)
         switch header.order {
-        case .cut(let target, ifEnding: standing.end):
-            let cut = Self.cut(for: target, standing: standing, epochs: epochs)
-            if cut < standing.logEnd { return .cut(to: cut) }
-        case .restart(let offset, ifEnding: standing.end) where !standing.isEmpty || offset != standing.logEnd:
+        case .cut(let target, ifEnding: status.end):
+            let cut = Self.cut(for: target, status: status, epochs: epochs)
+            if cut < status.logEnd { return .cut(to: cut) }
+        case .restart(let offset, ifEnding: status.end) where !status.isEmpty || offset != status.logEnd:
             return .restart(at: offset)
         case .append, .compare, .cut, .restart: break
         }
-        if !isMatched { isMatched = Self.agrees(with: header.previous, standing: standing) }
+        if !isMatched { isMatched = Self.agrees(with: header.previous, status: status) }
         let isHere =
             switch header.order {
-            case .append: header.previous.offset <= standing.logEnd
+            case .append: header.previous.offset <= status.logEnd
             // Who is asked says where it ends, even when what it has agrees.
-            case .compare: header.previous.offset == standing.logEnd
+            case .compare: header.previous.offset == status.logEnd
             case .cut, .restart: true
             }
         guard isMatched, isHere else {
-            return .answer(.diverged(standing))
+            return .answer(.diverged(status))
         }
-        note(header, logEnd: standing.logEnd)
-        return .append(from: standing.logEnd)
+        note(header, logEnd: status.logEnd)
+        return .append(from: status.logEnd)
     }
 
     /// Takes note that the batches of an append are in the log, which ends at `logEnd` now.
@@ -78,17 +78,17 @@ public struct FollowerReplica: Sendable {
 
     /// Whether the logs are equal up to where this one ends. An epoch that the leader does not know belongs to a record
     /// that it no longer has.
-    private static func agrees(with previous: OffsetAndEpoch, standing: ReplicaStanding) -> Bool {
-        guard previous.offset == standing.logEnd else { return false }
-        return standing.isEmpty || previous.epoch == .none || previous.epoch == standing.lastEpoch
+    private static func agrees(with previous: OffsetAndEpoch, status: ReplicaStatus) -> Bool {
+        guard previous.offset == status.logEnd else { return false }
+        return status.isEmpty || previous.epoch == .none || previous.epoch == status.lastEpoch
     }
 
     /// The end both logs may have in common, as far as this one can tell.
     private static func cut(
-        for target: OffsetAndEpoch, standing: ReplicaStanding, epochs: some EpochTable
+        for target: OffsetAndEpoch, status: ReplicaStatus, epochs: some EpochTable
     ) -> Offset {
-        guard let own = epochs.lastEpoch(atOrBefore: target.epoch) else { return standing.logStart }
-        return max(standing.logStart, min(own.offset, target.offset))
+        guard let own = epochs.lastEpoch(atOrBefore: target.epoch) else { return status.logStart }
+        return max(status.logStart, min(own.offset, target.offset))
     }
 
     /// The whole batches in `bytes` from the one that begins at `offset` on: those before are in the log already.

@@ -14,7 +14,7 @@ extension LeaderReplica {
         case .accepted(let logEnd, let durableEnd, let logStart):
             followers[index].logStart = logStart
             accept(index, logEnd: logEnd, durableEnd: min(durableEnd, logEnd), at: now)
-        case .diverged(let standing): resolve(index, standing, epochs)
+        case .diverged(let status): resolve(index, status, epochs)
         case .fenced(let current):
             guard current > leaderEpoch else { return }
             newerEpoch = max(newerEpoch ?? current, current)
@@ -56,34 +56,34 @@ extension LeaderReplica {
 
     /// Finds where the logs part, by epochs alone (KIP-101, KIP-279): each order drops only records that this log does not
     /// have, and the follower answers with what is left until the rest agrees.
-    private mutating func resolve(_ index: Int, _ standing: ReplicaStanding, _ epochs: some EpochTable) {
+    private mutating func resolve(_ index: Int, _ status: ReplicaStatus, _ epochs: some EpochTable) {
         switch followers[index].phase {
         case .away, .resting: return
         // It said so before, and the order is on its way.
-        case .waiting(because: standing), .ordering(_, _, because: standing): return
+        case .waiting(because: status), .ordering(_, _, because: status): return
         case .waiting, .ordering, .comparing, .copying: break
         }
         followers[index].clearFlights()
-        if standing.logEnd < logStart || standing.isEmpty && standing.logEnd > logEnd {
-            return restart(index, standing)
+        if status.logEnd < logStart || status.isEmpty && status.logEnd > logEnd {
+            return restart(index, status)
         }
-        let known = epochs.lastEpoch(atOrBefore: standing.lastEpoch)
-        let isKnown = known?.epoch == standing.lastEpoch && standing.logEnd <= known?.offset ?? .zero
-        if standing.isEmpty || isKnown || standing.logEnd == logStart {
-            followers[index].next = standing.logEnd
+        let known = epochs.lastEpoch(atOrBefore: status.lastEpoch)
+        let isKnown = known?.epoch == status.lastEpoch && status.logEnd <= known?.offset ?? .zero
+        if status.isEmpty || isKnown || status.logEnd == logStart {
+            followers[index].next = status.logEnd
             followers[index].phase = .copying(reading: nil)
             followers[index].mustConfirm = true
             return
         }
         let target = known ?? OffsetAndEpoch(logStart, .none)
-        guard target.offset >= standing.logStart else { return restart(index, standing) }
+        guard target.offset >= status.logStart else { return restart(index, status) }
         followers[index].phase = .ordering(
-            .cut(to: target, ifEnding: standing.end), previous: target, because: standing)
+            .cut(to: target, ifEnding: status.end), previous: target, because: status)
     }
 
-    private mutating func restart(_ index: Int, _ standing: ReplicaStanding) {
+    private mutating func restart(_ index: Int, _ status: ReplicaStatus) {
         followers[index].phase = .ordering(
-            .restart(at: logStart, ifEnding: standing.end), previous: OffsetAndEpoch(logStart, .none),
-            because: standing)
+            .restart(at: logStart, ifEnding: status.end), previous: OffsetAndEpoch(logStart, .none),
+            because: status)
     }
 }

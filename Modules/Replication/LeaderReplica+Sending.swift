@@ -73,8 +73,8 @@ extension LeaderReplica {
         switch followers[index].phase {
         case .away, .resting, .waiting, .copying(reading: .some): return nil
         case .comparing: return compare(index, epochs)
-        case .ordering(let order, let previous, let standing):
-            followers[index].phase = .waiting(because: standing)
+        case .ordering(let order, let previous, let status):
+            followers[index].phase = .waiting(because: status)
             return plan(order, at: previous, byteCountMax: 0, index)
         case .copying(reading: nil):
             // What it lacks has been deleted since.

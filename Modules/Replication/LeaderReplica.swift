@@ -41,18 +41,18 @@ public struct LeaderReplica: Sendable {
     ///   - standing: The log's, as this epoch begins.
     ///   - highWatermark: The last one known as follower or leader; the log start after a restart.
     public init(
-        node: NodeID, leaderEpoch: LeaderEpoch, assignment: Assignment, standing: ReplicaStanding,
+        node: NodeID, leaderEpoch: LeaderEpoch, assignment: Assignment, status: ReplicaStatus,
         highWatermark: Offset, settings: ReplicationSettings, at now: Instant
     ) {
         precondition(
-            standing.lastEpoch <= leaderEpoch, "epoch \(leaderEpoch) begins after records of \(standing.lastEpoch)")
+            status.lastEpoch <= leaderEpoch, "epoch \(leaderEpoch) begins after records of \(status.lastEpoch)")
         self.node = node
         self.leaderEpoch = leaderEpoch
         self.assignment = assignment
         self.settings = settings
-        (logStart, logEnd, durableEnd) = (standing.logStart, standing.logEnd, standing.durableEnd)
-        epochStart = standing.logEnd
-        self.highWatermark = max(standing.logStart, min(highWatermark, standing.logEnd))
+        (logStart, logEnd, durableEnd) = (status.logStart, status.logEnd, status.durableEnd)
+        epochStart = status.logEnd
+        self.highWatermark = max(status.logStart, min(highWatermark, status.logEnd))
         adoptReplicas(at: now)
         advanceHighWatermark()
     }

@@ -77,11 +77,11 @@ public struct MovePace: Sendable {
 
     /// Takes a window that has ended, and sets the rate of the next.
     public mutating func ended(_ window: Window) {
-        let feeling = max(producers.judge(window.producers), leaders.judge(window.leaders))
+        let latencyChange = max(producers.judge(window.producers), leaders.judge(window.leaders))
         guard window.isCopying else { return rest() }
         guard !isSettling else { return isSettling = false }
-        quietCount = feeling == .nothing ? quietCount + 1 : 0
-        switch feeling {
+        quietCount = latencyChange == .nothing ? quietCount + 1 : 0
+        switch latencyChange {
         case .nothing:
             if quietCount >= Self.quietCountMax, window.isHeldBack { raise(by: bytesPerSecond) }
         case .usual:
@@ -126,14 +126,14 @@ public struct MovePace: Sendable {
 }
 
 /// What a wait says beside what is usual.
-private enum Feeling: Int, Comparable {
+private enum LatencyChange: Int, Comparable {
     /// Too few waited.
     case nothing
     case usual
     case longer
     case muchLonger
 
-    static func < (left: Feeling, right: Feeling) -> Bool { left.rawValue < right.rawValue }
+    static func < (left: LatencyChange, right: LatencyChange) -> Bool { left.rawValue < right.rawValue }
 }
 
 /// The mean wait of those who wait for one thing, smoothed over about eight windows.
@@ -144,7 +144,7 @@ private struct UsualWait: Sendable {
     private var latest: Int64?
 
     /// By an eighth longer than usual is longer; the double is much longer.
-    mutating func judge(_ waits: Waits) -> Feeling {
+    mutating func judge(_ waits: Waits) -> LatencyChange {
         gathered = gathered + waits
         latest = nil
         guard gathered.count >= MovePace.sampleCountMin, let mean = gathered.mean else { return .nothing }

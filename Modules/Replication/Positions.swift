@@ -25,7 +25,7 @@ public protocol EpochTable {
 }
 
 /// What a replica says about its own log.
-public struct ReplicaStanding: Hashable, Sendable {
+public struct ReplicaStatus: Hashable, Sendable {
     public var logStart: Offset
     public var logEnd: Offset
     /// All records below are on stable storage.

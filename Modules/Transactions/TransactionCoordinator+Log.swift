@@ -7,7 +7,7 @@ extension TransactionCoordinator {
     mutating func settle(_ ticket: AppendTicket, _ failure: AppendFailure?) {
         // After a resignation nobody waits any more.
         guard let pending = appends.removeValue(forKey: ticket) else { return }
-        for record in pending.records { take(record, isDurable: failure == nil) }
+        for record in pending.records { applyWritten(record, isDurable: failure == nil) }
         answer(pending.continuation, failure)
         for record in pending.records {
             if let failure {
@@ -20,7 +20,7 @@ extension TransactionCoordinator {
         }
     }
 
-    private mutating func take(_ record: TransactionRecord, isDurable: Bool) {
+    private mutating func applyWritten(_ record: TransactionRecord, isDurable: Bool) {
         let id = record.transactionalID
         transactions[id]?.pending = nil
         guard isDurable else {

@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension TransactionCoordinator {
-    mutating func take(_ request: TransactionRequest, for token: RequestToken) {
+    mutating func handleRequest(_ request: TransactionRequest, for token: RequestToken) {
         do throws(TransactionRefusal) {
             switch request {
             case .initialize(let content): try initialize(content, request, for: token)
@@ -115,8 +115,8 @@ extension TransactionCoordinator {
         for other in late.dropFirst() where other.content.producer == content.producer {
             content.partitions += other.content.partitions
         }
-        take(.addPartitions(content), for: first.token)
-        for other in late.dropFirst() { take(.addPartitions(other.content), for: other.token) }
+        handleRequest(.addPartitions(content), for: first.token)
+        for other in late.dropFirst() { handleRequest(.addPartitions(other.content), for: other.token) }
     }
 
     /// When the first of them failed: what the log did not take now it would not take from them either.
@@ -229,7 +229,7 @@ extension TransactionCoordinator {
         guard let id else { return reply(token, request.refused(.loadInProgress)) }
         freshIDs.append(id)
         // Things may have changed meanwhile; an id that is not needed any more serves the next.
-        take(request, for: token)
+        handleRequest(request, for: token)
     }
 }
 

@@ -96,11 +96,11 @@ public struct TransactionCoordinator: Sendable {
         self.now = now
         self.wall = wall
         swap(&self.effects, &effects)
-        take(event)
+        handleEvent(event)
         swap(&self.effects, &effects)
     }
 
-    private mutating func take(_ event: TransactionEvent) {
+    private mutating func handleEvent(_ event: TransactionEvent) {
         switch event {
         case .loaded(let epoch): begin(in: epoch)
         case .resigned: resign()
@@ -108,7 +108,7 @@ public struct TransactionCoordinator: Sendable {
             guard phase == .serving else {
                 return reply(token, request.refused(phase == .loading ? .loadInProgress : .notCoordinator))
             }
-            take(request, for: token)
+            handleRequest(request, for: token)
         case .appended(let ticket): settle(ticket, nil)
         case .appendFailed(let ticket, let failure): settle(ticket, failure)
         case .producerIDAllocated(let id): producerIDCame(id)

@@ -42,7 +42,7 @@ final class ShardWorld: ShardDriver, ControllerPort {
             index: 0, node: identity, limits: BrokerLimits(settings, shardCount: 1), disk: SimulatedDisk(seed: 2),
             driver: self, entropy: Entropy(seed: 2), logger: .silent)
         membership = Membership(shard: shard, registration: Self.registration(Self.incarnation))
-        membership.expelled = { [unowned self] in expulsions.append($0.description) }
+        membership.registrationRefused = { [unowned self] in expulsions.append($0.description) }
         (shard.membership, shard.controllerPort) = (membership, self)
         subscribe { [unowned self] in shard.distribute($0) }
     }

@@ -53,7 +53,7 @@ struct ClusterCommandTests {
     }
 
     @Test("a rehearsed change of the quorum says what it would do")
-    func rehearsedVote() async throws {
+    func validatedVote() async throws {
         try await ScriptedNode.with { node in
             let arguments = ["cluster", "controllers", "remove", "2", "--dry-run", "--cluster", node.address]
             #expect(await tool(arguments).errors == "would take the vote of controller 2\n")

@@ -37,7 +37,7 @@ func tool(
     let environment = ["HOME": "/nonexistent"].merging(environment) { $1 }
     let status = await CommandLineTool.runTool(
         arguments,
-        in: Surroundings(
+        in: CommandEnvironment(
             console: console, terminal: terminal, environment: environment, input: { handle(holding: input) }))
     return written.withLock {
         ToolRun(

@@ -37,7 +37,7 @@ final class Bench {
             id: NodeID(1), incarnation: IncarnationID(high: 1, low: 1), listeners: [listener])
         guard let epoch = try run(command)?.get().get() else { return nil }
         let heartbeat = BrokerHeartbeat(broker: NodeID(1), epoch: epoch, metadataOffset: controller.nextOffset)
-        guard case .success(.success(let standing))? = run(heartbeat), !standing.isFenced else { return nil }
+        guard case .success(.success(let status))? = run(heartbeat), !status.isFenced else { return nil }
         return epoch
     }
 

@@ -230,7 +230,7 @@ struct SnapshotFileTests {
         let bench = try Bench(SimulatedDisk(seed: 1))
         let epoch = try #require(try bench.register())
         func second(_ number: Int64) -> Instant { Instant(nanoseconds: number * 1_000_000_000) }
-        // The chores of a controller are due every few seconds, a session of two seconds ends before.
+        // The tasks of a controller are due every few seconds, a session of two seconds ends before.
         for start in 100..<103 as Range<Int64> {
             let heartbeat = BrokerHeartbeat(
                 broker: NodeID(1), epoch: epoch, metadataOffset: bench.controller.nextOffset)

@@ -22,14 +22,14 @@ struct RegistrationTests {
         var deciding = try Deciding(brokers: [])
         let epoch = try deciding.run(Deciding.registration(1)).get()
         #expect(deciding.image.broker(NodeID(1))?.isFenced == true)
-        func beat(_ offset: Int64) throws -> BrokerStanding {
+        func beat(_ offset: Int64) throws -> BrokerStatus {
             try deciding.run(
                 BrokerHeartbeat(broker: NodeID(1), epoch: epoch, metadataOffset: Offset(offset))
             ).get()
         }
         #expect(
             try beat(epoch.rawValue)
-                == BrokerStanding(isCaughtUp: false, isFenced: true, shouldShutDown: false, wantsLoads: true))
+                == BrokerStatus(isCaughtUp: false, isFenced: true, shouldShutDown: false, wantsLoads: true))
         #expect(try beat(epoch.rawValue + 1).isFenced == false)
         let records = BrokerHeartbeat(broker: NodeID(1), epoch: epoch, metadataOffset: Offset(99))
             .decide(on: deciding.state, using: &deciding.entropy).records
@@ -215,7 +215,7 @@ struct SessionTests {
         func load(_ place: Int, _ bytes: Int64) -> PartitionLoad {
             PartitionLoad(partition: partitions[place], bytes: bytes)
         }
-        func tell(_ id: Int32, _ report: LoadReport?) throws -> BrokerStanding {
+        func tell(_ id: Int32, _ report: LoadReport?) throws -> BrokerStatus {
             try deciding.run(
                 BrokerHeartbeat(
                     broker: NodeID(id), epoch: deciding.epoch(of: id), metadataOffset: deciding.nextOffset,
@@ -332,7 +332,7 @@ struct ControlledShutdownTests {
         let partition = try deciding.partition([1, 2, 3])
         #expect(
             try deciding.beat(1, wantsShutdown: true)
-                == BrokerStanding(isCaughtUp: true, isFenced: false, shouldShutDown: false, wantsLoads: true))
+                == BrokerStatus(isCaughtUp: true, isFenced: false, shouldShutDown: false, wantsLoads: true))
         #expect(deciding[partition].leader == NodeID(2))
         #expect(deciding[partition].inSyncReplicas == [NodeID(2), NodeID(3)])
         #expect(deciding.image.broker(NodeID(1))?.isInControlledShutdown == true)

@@ -113,7 +113,7 @@ struct PolicyTests {
     }
 
     @Test("a test tells what topics break, or a planned one, also of policies that are planned")
-    func rehearsal() throws {
+    func validation() throws {
         var deciding = try deciding(sizes)
         for name in ["b", "a.b", "a"] { try deciding.createTopic(NewTopic(name: name)) }
         #expect(try deciding.run(TestPolicies()).violations.isEmpty)

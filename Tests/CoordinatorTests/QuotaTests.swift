@@ -33,7 +33,7 @@ struct QuotaTests {
     }
 
     @Test("a rehearsal answers as the change would, and changes nothing")
-    func rehearsal() throws {
+    func validation() throws {
         var deciding = try Deciding()
         #expect(try alter(&deciding, ann, [("producer_byte_rate", 1)], validateOnly: true) == nil)
         #expect(try alter(&deciding, ann, [("no_such_rate", 1)], validateOnly: true) == .unknownKey("no_such_rate"))

@@ -233,7 +233,7 @@ struct Deciding {
 
     /// A heartbeat of a broker that has replayed everything.
     @discardableResult
-    mutating func beat(_ id: Int32, wantsFence: Bool = false, wantsShutdown: Bool = false) throws -> BrokerStanding {
+    mutating func beat(_ id: Int32, wantsFence: Bool = false, wantsShutdown: Bool = false) throws -> BrokerStatus {
         try run(
             BrokerHeartbeat(
                 broker: NodeID(id), epoch: epoch(of: id), metadataOffset: nextOffset, wantsFence: wantsFence,

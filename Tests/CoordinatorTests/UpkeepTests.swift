@@ -8,9 +8,9 @@ import Testing
 struct UpkeepTests {
     private func at(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }
 
-    private func names(_ chores: [ControllerUpkeep.Chore]) -> [String] {
-        chores.map { chore in
-            switch chore {
+    private func names(_ tasks: [ControllerUpkeep.MaintenanceTask]) -> [String] {
+        tasks.map { task in
+            switch task {
             case .rebalanceLeaders: RebalanceLeaders.name
             case .balance(let step): step.evens ? "BalanceStep" : "BalanceStep for draining"
             case .raiseInternalReplication: RaiseInternalReplication.name

@@ -26,7 +26,7 @@ private struct Scene {
         log = Self.log(epochs)
         leader = LeaderReplica(
             node: NodeID(0), leaderEpoch: LeaderEpoch(epoch),
-            assignment: Self.assignment(3, inSync, inSyncCountMin, ineligible), standing: log.standing,
+            assignment: Self.assignment(3, inSync, inSyncCountMin, ineligible), status: log.status,
             highWatermark: .zero, settings: settings, at: now)
         for node in [NodeID(1), NodeID(2)] { leader.linkUp(to: node, brokerEpoch: Int64(node.rawValue) + 100) }
     }
@@ -90,7 +90,7 @@ private struct Scene {
         _ header: AppendHeader, _ records: [ModelLog.Record], _ log: inout ModelLog, _ replica: inout FollowerReplica
     ) -> AppendAnswer {
         while true {
-            switch replica.decide(on: header, standing: log.standing, epochs: log) {
+            switch replica.decide(on: header, status: log.status, epochs: log) {
             case .answer(let answer): return answer
             case .cut(let offset): log.cut(to: offset)
             case .restart(let offset): log.restart(at: offset)
@@ -148,7 +148,7 @@ struct DivergenceTests {
         let log = ModelLog()
         let header = AppendHeader(
             leaderEpoch: LeaderEpoch(5), previous: .init(.zero, .none), highWatermark: .zero, logStart: .zero)
-        let decision = replica.decide(on: header, standing: log.standing, epochs: log)
+        let decision = replica.decide(on: header, status: log.status, epochs: log)
         #expect(decision == .answer(.fenced(current: LeaderEpoch(6))))
         var scene = Scene()
         scene.answer(1, .fenced(current: LeaderEpoch(6)))
@@ -164,12 +164,12 @@ struct DivergenceTests {
             leaderEpoch: LeaderEpoch(3), previous: .init(Offset(2), LeaderEpoch(1)),
             order: .cut(to: .init(Offset(2), LeaderEpoch(1)), ifEnding: .init(Offset(3), LeaderEpoch(2))),
             highWatermark: .zero, logStart: .zero)
-        #expect(replica.decide(on: header, standing: log.standing, epochs: log) == .cut(to: Offset(2)))
+        #expect(replica.decide(on: header, status: log.status, epochs: log) == .cut(to: Offset(2)))
         log.cut(to: Offset(2))
         replica.discarded(logEnd: Offset(2))
-        #expect(replica.decide(on: header, standing: log.standing, epochs: log) == .append(from: Offset(2)))
+        #expect(replica.decide(on: header, status: log.status, epochs: log) == .append(from: Offset(2)))
         log.append(.init(epoch: LeaderEpoch(3), content: 1))
-        #expect(replica.decide(on: header, standing: log.standing, epochs: log) == .append(from: Offset(3)))
+        #expect(replica.decide(on: header, status: log.status, epochs: log) == .append(from: Offset(3)))
     }
 
     @Test("a follower that ends before the leader begins starts again there")
@@ -248,7 +248,7 @@ struct HighWatermarkTests {
         var early = AppendHeader(
             leaderEpoch: LeaderEpoch(5), previous: .init(Offset(3), LeaderEpoch(5)), highWatermark: Offset(10),
             logStart: .zero)
-        _ = replica.decide(on: early, standing: half.standing, epochs: half)
+        _ = replica.decide(on: early, status: half.status, epochs: half)
         #expect(replica.highWatermark == Offset(3))
         replica.appended(early, logEnd: Offset(7))
         #expect(replica.highWatermark == Offset(7))

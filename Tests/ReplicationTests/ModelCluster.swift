@@ -75,7 +75,7 @@ struct ModelCluster {
         rememberHighWatermark(index)
         var leader = LeaderReplica(
             node: brokers[index].node, leaderEpoch: controller.leaderEpoch, assignment: controller.assignment,
-            standing: brokers[index].log.standing, highWatermark: brokers[index].highWatermark, settings: settings,
+            status: brokers[index].log.status, highWatermark: brokers[index].highWatermark, settings: settings,
             at: now)
         for other in brokers.indices where other != index && links[index][other].isUp && brokers[other].isRunning {
             links[index][other] = Link()
@@ -227,7 +227,7 @@ struct ModelCluster {
         defer { brokers[index].follower = follower }
         while true {
             let log = brokers[index].log
-            switch follower.decide(on: frame.header, standing: log.standing, epochs: log) {
+            switch follower.decide(on: frame.header, status: log.status, epochs: log) {
             case .answer(let answer): return answer
             case .cut(let offset):
                 brokers[index].log.cut(to: offset)

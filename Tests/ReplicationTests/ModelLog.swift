@@ -20,8 +20,8 @@ struct ModelLog: EpochTable, Equatable {
 
     var end: Offset { start + Int64(records.count) }
     var lastEpoch: LeaderEpoch { records.last?.epoch ?? epochBeforeStart }
-    var standing: ReplicaStanding {
-        ReplicaStanding(logStart: start, logEnd: end, durableEnd: durableEnd, lastEpoch: lastEpoch)
+    var status: ReplicaStatus {
+        ReplicaStatus(logStart: start, logEnd: end, durableEnd: durableEnd, lastEpoch: lastEpoch)
     }
 
     subscript(offset: Offset) -> Record { records[Int(offset.distance(from: start))] }

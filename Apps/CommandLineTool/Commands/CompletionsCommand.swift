@@ -19,15 +19,15 @@ struct CompletionsCommand: ParsableCommand, ToolCommand {
     @Argument(help: "bash, zsh or fish.")
     var shell: Shell
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let kind: CompletionShell =
             switch shell {
             case .bash: .bash
             case .zsh: .zsh
             case .fish: .fish
             }
-        try surroundings.console.print(MyelinCommand.completionScript(for: kind))
-        if shell == .bash { try surroundings.console.print(Self.wholeWords) }
+        try context.console.print(MyelinCommand.completionScript(for: kind))
+        if shell == .bash { try context.console.print(Self.wholeWords) }
     }
 
     /// Bash takes words apart at colons and equals signs; the script above would take the port of an address for a command.

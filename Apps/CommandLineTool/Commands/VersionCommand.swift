@@ -17,11 +17,11 @@ struct VersionCommand: ParsableCommand, ToolCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let address = try connection.address(in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        let address = try connection.address(in: context)
         let result: Result<Admin.ClusterInfoResponse, RPCError>
         do throws(RPCError) { result = .success(try await info(address)) } catch { result = .failure(error) }
-        try surroundings.show(VersionReport(address: address.text, info: result), as: outputOptions.output)
+        try context.show(VersionReport(address: address.text, info: result), as: outputOptions.output)
     }
 
     private func info(_ address: NodeAddress) async throws(RPCError) -> Admin.ClusterInfoResponse {

@@ -59,7 +59,7 @@ package struct Failure: Error, Equatable {
 }
 
 /// The result is printed and complete, but says that something is not well.
-struct NotWell: Error {}
+struct UnhealthyResult: Error {}
 
 /// The result is printed and complete, and there is something to do.
 struct ChangesFound: Error {}

@@ -61,6 +61,6 @@ struct ConfirmationOptions: ParsableArguments {
     @Flag(name: [.customShort("y"), .long], help: "Do not ask.")
     var yes = false
 
-    @Flag(help: "Say what would happen, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Say what would happen, change nothing.")
+    var validateOnly = false
 }

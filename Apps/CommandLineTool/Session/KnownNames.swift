@@ -28,10 +28,10 @@ struct KnownNames: Sendable {
     static func isAsked(by arguments: [String]) -> Bool { arguments.first == "---completion" }
 
     /// - Parameter arguments: End with the words that were typed.
-    static func find(for arguments: [String], in surroundings: Surroundings) async -> KnownNames {
+    static func find(for arguments: [String], in context: CommandEnvironment) async -> KnownNames {
         var names = KnownNames()
-        names.profiles = (try? ProfileFile.load(from: surroundings.profilePath))?.profiles.map(\.name) ?? []
-        var silent = surroundings
+        names.profiles = (try? ProfileFile.load(from: context.profilePath))?.profiles.map(\.name) ?? []
+        var silent = context
         silent.terminal.isInteractive = false
         if !portalCommands.isDisjoint(with: arguments.prefix(2)) {
             try? await names.addPortal(of: arguments, in: silent)
@@ -55,8 +55,8 @@ struct KnownNames: Sendable {
     /// Those whose names only a portal knows.
     private static let portalCommands: Set = ["tenant", "app", "request", "export"]
 
-    private mutating func addPortal(of arguments: [String], in surroundings: Surroundings) async throws {
-        var portal = try PortalOptions.parse([]).session(Self.connection(in: arguments), in: surroundings)
+    private mutating func addPortal(of arguments: [String], in context: CommandEnvironment) async throws {
+        var portal = try PortalOptions.parse([]).session(Self.connection(in: arguments), in: context)
         portal.client.milliseconds = Self.answerMilliseconds
         tenants = try await portal.list("tenants", of: PortalTenant.self).map(\.name)
         for tenant in tenants {

@@ -64,7 +64,7 @@ extension Login: CustomStringConvertible {
 
 extension Login {
     /// Reads the files, and asks for a password that nobody gave.
-    func credentials(in surroundings: Surroundings) throws -> RPCCredentials {
+    func credentials(in context: CommandEnvironment) throws -> RPCCredentials {
         var credentials = RPCCredentials(tls: try tls())
         guard let user else { return credentials }
         let name = mechanism ?? SaslMechanism.scramSHA512.rawValue
@@ -73,7 +73,7 @@ extension Login {
                 "'\(name)' is no way to log in",
                 advice: ["There are \(SaslMechanism.allCases.map(\.rawValue).joined(separator: ", "))."])
         }
-        credentials.login = (user, try password(of: user, in: surroundings), mechanism)
+        credentials.login = (user, try password(of: user, in: context), mechanism)
         return credentials
     }
 
@@ -93,10 +93,10 @@ extension Login {
         return beside.map { $0 + "/ca.pem" }.flatMap { FileManager.default.fileExists(atPath: $0) ? $0 : nil }
     }
 
-    private func password(of user: String, in surroundings: Surroundings) throws -> String {
+    private func password(of user: String, in context: CommandEnvironment) throws -> String {
         if let password { return password }
-        if let passwordFile { return try surroundings.readSecret(from: passwordFile) }
-        if let password = try surroundings.askSecret("Password of \(user)") { return password }
+        if let passwordFile { return try context.readSecret(from: passwordFile) }
+        if let password = try context.askSecret("Password of \(user)") { return password }
         throw Failure.usage(
             "there is no password for \(user), and nobody can be asked here",
             advice: ["Set MYELIN_PASSWORD or MYELIN_PASSWORD_FILE, or give the profile a passwordFile."])

@@ -7,26 +7,26 @@ import WireProtocol
 
 /// A command of the tool.
 protocol ToolCommand {
-    func run(in surroundings: Surroundings) async throws
+    func run(in context: CommandEnvironment) async throws
 }
 
 /// A command that asks a node.
 protocol NodeCommand: ToolCommand {
     var connection: ConnectionOptions { get }
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws
 }
 
 extension NodeCommand {
-    func run(in surroundings: Surroundings) async throws {
-        try await asking(connection, in: surroundings) { node in try await run(node, in: surroundings) }
+    func run(in context: CommandEnvironment) async throws {
+        try await asking(connection, in: context) { node in try await run(node, in: context) }
     }
 }
 
 /// Opens a client for the time of `body` and explains what the node refuses.
 func asking(
-    _ connection: ConnectionOptions, in surroundings: Surroundings, _ body: (NodeSession) async throws -> Void
+    _ connection: ConnectionOptions, in context: CommandEnvironment, _ body: (NodeSession) async throws -> Void
 ) async throws {
-    let address = try connection.address(in: surroundings)
+    let address = try connection.address(in: context)
     do {
         let client = try await address.open()
         let node = NodeSession(client: client, address: address, connection: connection)
@@ -75,23 +75,23 @@ struct NodeAddress {
 
 extension ConnectionOptions {
     /// Flag before variable before current profile before what is built in. May ask for a password.
-    func address(in surroundings: Surroundings) throws -> NodeAddress {
-        let login = loginOptions.given.completed(by: Login(environment: surroundings.environment))
+    func address(in context: CommandEnvironment) throws -> NodeAddress {
+        let login = loginOptions.given.completed(by: Login(environment: context.environment))
         func address(_ list: String, _ origin: NodeAddress.Origin, _ login: Login) throws -> NodeAddress {
             NodeAddress(
-                nodes: try checked(list), origin: origin, credentials: try login.credentials(in: surroundings))
+                nodes: try checked(list), origin: origin, credentials: try login.credentials(in: context))
         }
         if let cluster { return try address(cluster, .flag, login) }
-        if profile == nil, let variable = surroundings.environment["MYELIN_CLUSTER"], !variable.isEmpty {
+        if profile == nil, let variable = context.environment["MYELIN_CLUSTER"], !variable.isEmpty {
             return try address(variable, .environment, login)
         }
-        let file = try ProfileFile.load(from: surroundings.profilePath)
+        let file = try ProfileFile.load(from: context.profilePath)
         guard let name = profile ?? file.current else { return try address(NodeAddress.builtIn, .builtIn, login) }
         guard let found = file[name] else { throw file.unknown(name) }
-        if found.login.password != nil, ProfileFile.isOpenToOthers(surroundings.profilePath) {
-            surroundings.console.tell(
-                "\(surroundings.profilePath) holds a password, and others can read it",
-                advice: ["Keep it to yourself: chmod 600 \(surroundings.profilePath)"])
+        if found.login.password != nil, ProfileFile.isOpenToOthers(context.profilePath) {
+            context.console.tell(
+                "\(context.profilePath) holds a password, and others can read it",
+                advice: ["Keep it to yourself: chmod 600 \(context.profilePath)"])
         }
         // What a profile says of a login is for its own cluster only.
         return try address(found.cluster, .profile(name), login.completed(by: found.login))

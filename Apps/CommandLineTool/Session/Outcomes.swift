@@ -69,16 +69,16 @@ extension NodeSession {
 
     /// Shows what became of several items; those that failed are told on standard error, and make the command fail.
     func show<Outcome: AdminOutcome>(
-        _ outcomes: [Outcome], _ report: some Report, as format: OutputFormat, in surroundings: Surroundings,
+        _ outcomes: [Outcome], _ report: some Report, as format: OutputFormat, in context: CommandEnvironment,
         subject: (Outcome) -> Subject
     ) async throws {
-        try surroundings.show(report, as: format)
+        try context.show(report, as: format)
         for outcome in outcomes.failed {
             guard let error = outcome.error else { continue }
             let failure = await failure(error, about: subject(outcome)).repeating(connection)
-            surroundings.console.tell(failure.message, advice: failure.advice)
+            context.console.tell(failure.message, advice: failure.advice)
         }
-        if !outcomes.failed.isEmpty { throw NotWell() }
+        if !outcomes.failed.isEmpty { throw UnhealthyResult() }
     }
 }
 

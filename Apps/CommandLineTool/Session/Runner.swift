@@ -13,38 +13,38 @@ package let toolVersion = "0.1.0"
 public func runTool(_ arguments: [String]) async -> Never {
     // A reader that went away is an error of the write that notices it, not the end of the process.
     signal(SIGPIPE, SIG_IGN)
-    let surroundings = Surroundings.ofProcess()
+    let context = CommandEnvironment.ofProcess()
     let interrupt = Interrupt()
-    let work = Task { await runTool(arguments, in: surroundings) }
+    let work = Task { await runTool(arguments, in: context) }
     interrupt.onSignal {
         work.cancel()
     } again: {
-        surroundings.lastWords.say()
+        context.lastWords.say()
         _exit(ExitStatus.interrupted.rawValue)
     }
     exit(await work.value.rawValue)
 }
 
 /// Runs the tool once, in surroundings of the caller's.
-package func runTool(_ arguments: [String], in surroundings: Surroundings) async -> ExitStatus {
+package func runTool(_ arguments: [String], in context: CommandEnvironment) async -> ExitStatus {
     let status: ExitStatus
     do {
-        try await perform(arguments, in: surroundings)
+        try await perform(arguments, in: context)
         status = .success
     } catch {
-        status = report(error, on: surroundings.console)
+        status = report(error, on: context.console)
     }
     do {
-        try surroundings.console.flush()
+        try context.console.flush()
     } catch {
-        return status == .success ? report(error, on: surroundings.console) : status
+        return status == .success ? report(error, on: context.console) : status
     }
     return status
 }
 
-private func perform(_ arguments: [String], in surroundings: Surroundings) async throws {
+private func perform(_ arguments: [String], in context: CommandEnvironment) async throws {
     do {
-        var command = try await parse(arguments, in: surroundings)
+        var command = try await parse(arguments, in: context)
         guard let tool = command as? any ToolCommand else {
             // The parser helps with the commands that it knows of these, and says nothing of the others.
             if Set(arguments).isDisjoint(with: ["-h", "--help"]) {
@@ -52,17 +52,17 @@ private func perform(_ arguments: [String], in surroundings: Surroundings) async
             }
             return try command.run()
         }
-        try await tool.run(in: surroundings)
+        try await tool.run(in: context)
     } catch let error where MyelinCommand.exitCode(for: error) == .success && !(error is any Quiet) {
         // Help and version are results.
-        try surroundings.console.print(
-            MyelinCommand.fullMessage(for: error, columns: surroundings.terminal.width ?? 100))
+        try context.console.print(
+            MyelinCommand.fullMessage(for: error, columns: context.terminal.width ?? 100))
     }
 }
 
-private func parse(_ arguments: [String], in surroundings: Surroundings) async throws -> any ParsableCommand {
+private func parse(_ arguments: [String], in context: CommandEnvironment) async throws -> any ParsableCommand {
     guard KnownNames.isAsked(by: arguments) else { return try MyelinCommand.parseAsRoot(arguments) }
-    return try await KnownNames.$current.withValue(KnownNames.find(for: arguments, in: surroundings)) {
+    return try await KnownNames.$current.withValue(KnownNames.find(for: arguments, in: context)) {
         try MyelinCommand.parseAsRoot(arguments)
     }
 }
@@ -70,7 +70,7 @@ private func parse(_ arguments: [String], in surroundings: Surroundings) async t
 private func report(_ error: any Error, on console: Console) -> ExitStatus {
     switch error {
     case is OutputClosed: return .success
-    case is NotWell: return .failure
+    case is UnhealthyResult: return .failure
     case is ChangesFound: return .changes
     case is CancellationError: return .interrupted
     case let error as RPCError where error.code == .cancelled && Task.isCancelled: return .interrupted
@@ -90,7 +90,7 @@ private func report(_ error: any Error, on console: Console) -> ExitStatus {
 /// Errors of our own, which the parser must not take for its own.
 private protocol Quiet {}
 extension OutputClosed: Quiet {}
-extension NotWell: Quiet {}
+extension UnhealthyResult: Quiet {}
 extension ChangesFound: Quiet {}
 extension Failure: Quiet {}
 extension RPCError: Quiet {}

@@ -18,10 +18,10 @@ package final class Progress: Sendable {
     private let start = ContinuousClock.now
     private let state = Mutex(State())
 
-    package init(_ label: String, on surroundings: Surroundings) {
+    package init(_ label: String, on context: CommandEnvironment) {
         self.label = label
-        console = surroundings.console
-        terminal = surroundings.terminal
+        console = context.console
+        terminal = context.terminal
     }
 
     /// - Parameters:

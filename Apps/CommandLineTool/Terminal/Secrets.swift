@@ -4,7 +4,7 @@ import Foundation
 
 // Passwords come in by ways on which no list of processes and no shell's history sees them.
 
-extension Surroundings {
+extension CommandEnvironment {
     /// Asks at the terminal, which does not show what is typed.
     ///
     /// - Returns: nil where nobody can be asked.

@@ -124,9 +124,9 @@ extension AdminService {
         methods.on(Admin.groupOffsetReset, reset) { [self] request, access in
             if request.selection.isEmpty, access.authorizer != nil {
                 // Only a rehearsal tells which topics that are.
-                var rehearsal = request
-                rehearsal.validateOnly = true
-                let topics = Set(try await groupOffsetReset(rehearsal).partitions.map(\.topic))
+                var validation = request
+                validation.validateOnly = true
+                let topics = Set(try await groupOffsetReset(validation).partitions.map(\.topic))
                 try access.check(topics.sorted().map { AccessNeed(.read, .topic, $0) })
             }
             return try await groupOffsetReset(request)

@@ -14,10 +14,10 @@ extension AdminService {
     func balance(_ request: Admin.BalanceRequest) async throws -> Admin.BalanceResponse {
         let view = await view()
         let electionCount =
-            request.validateOnly ? await rehearse(RebalanceLeaders()) : try await command(RebalanceLeaders())
+            request.validateOnly ? await validate(RebalanceLeaders()) : try await command(RebalanceLeaders())
         let plan =
             request.validateOnly
-            ? await rehearse(
+            ? await validate(
                 BalanceStep(loads: view.loads(), moveCountMax: Self.plannedMoveCountMax, validateOnly: true))
             : try await command(BalanceStep(moveCountMax: Self.movesInMotionMax))
         return .with {
@@ -30,7 +30,7 @@ extension AdminService {
 
     func brokerDrain(_ request: Admin.BrokerDrainRequest) async throws -> Admin.BrokerDrainResponse {
         let drain = DrainBroker(request.brokerID, isDraining: !request.undo)
-        let outcome = request.validateOnly ? await rehearse(drain) : try await command(drain)
+        let outcome = request.validateOnly ? await validate(drain) : try await command(drain)
         if case .failure(let refusal) = outcome {
             throw RPCError(kafka: refusal.kafkaCode, refusal.message, remedy: refusal.remedy)
         }

@@ -14,8 +14,8 @@ extension AdminService {
                 direction: request.allowsDowngrade ? .safeDowngrade : .upgrade)
         }
         // All or none: the command takes each for itself.
-        let rehearsed = try await command(UpdateFeatures(updates, validateOnly: true))
-        try check(rehearsed, updates)
+        let validated = try await command(UpdateFeatures(updates, validateOnly: true))
+        try check(validated, updates)
         if !request.validateOnly { try check(try await command(UpdateFeatures(updates)), updates) }
         let image = await image()
         return .with { $0.features = Features.supported.map { feature($0, image) } }
@@ -32,7 +32,7 @@ extension AdminService {
 
     func brokerUnregister(_ request: Admin.BrokerUnregisterRequest) async throws -> Admin.BrokerUnregisterResponse {
         let unregister = UnregisterBroker(request.brokerID)
-        let outcome = request.validateOnly ? await rehearse(unregister) : try await command(unregister)
+        let outcome = request.validateOnly ? await validate(unregister) : try await command(unregister)
         if case .failure(let refusal) = outcome {
             throw RPCError(kafka: refusal.kafkaCode, refusal.message, remedy: refusal.remedy)
         }

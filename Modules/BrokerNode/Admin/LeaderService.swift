@@ -19,7 +19,7 @@ extension AdminService {
         let partitions = request.partitions.isEmpty ? nil : try references(request.partitions, in: before)
         let elections =
             request.validateOnly
-            ? await rehearse(ElectLeaders(kind, partitions: partitions))
+            ? await validate(ElectLeaders(kind, partitions: partitions))
             : try await decided { $0.elect(kind, partitions, then: $1) }
         return .with {
             $0.partitions = elections.map { outcome($0, before) }.sorted {

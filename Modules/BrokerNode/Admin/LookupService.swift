@@ -99,7 +99,7 @@ extension AdminService {
     private func lookHere(_ questions: [PartitionQuestion]) async -> [Result<PartitionAnswer, RPCError>] {
         guard !questions.isEmpty else { return [] }
         return await ask { shard, reply in
-            let items = questions.map { (id: shard.address($0.topic, $0.partition.rawValue).id, item: $0) }
+            let items = questions.map { (id: shard.resolve($0.topic, $0.partition.rawValue).id, item: $0) }
             shard.askPartitions(items, { $0.look(up: $2, in: $1, reply: $3) }) { found in
                 reply(
                     zip(questions, found).map { question, result in

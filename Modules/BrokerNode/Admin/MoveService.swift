@@ -15,7 +15,7 @@ extension AdminService {
                     PartitionReference(topic: $0.topic, index: $0.partition),
                     to: $0.replicas.isEmpty ? nil : $0.replicas)
             })
-        let outcomes = request.validateOnly ? await rehearse(command) : try await self.command(command)
+        let outcomes = request.validateOnly ? await validate(command) : try await self.command(command)
         return .with {
             $0.moves = zip(request.moves, outcomes).map { outcome($0, $1, view) }
         }

@@ -51,7 +51,7 @@ extension AdminService {
         let (trims, validateOnly) = (request.partitions, request.validateOnly)
         let (answers, image): ([TrimAnswer?], MetadataImage) = await ask { shard, reply in
             let items = trims.map { trim in
-                (id: shard.address(trim.topic, trim.partition.rawValue).id, item: trim.beforeOffset.rawValue)
+                (id: shard.resolve(trim.topic, trim.partition.rawValue).id, item: trim.beforeOffset.rawValue)
             }
             shard.askPartitions(
                 items,

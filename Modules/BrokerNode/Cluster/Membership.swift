@@ -22,7 +22,7 @@ package final class Membership {
     private static let retryMilliseconds: Int64 = 200
     /// Another process with this id may just have been killed: its session has to end first. One that lives longer than
     /// this is not going to.
-    private static let duplicatePatienceMilliseconds: Int64 = 15_000
+    private static let duplicateTimeoutMilliseconds: Int64 = 15_000
     /// An answer that takes longer is not waited for: the next heartbeat is sent.
     private static let answerMilliseconds: Int64 = 1_000
 
@@ -34,7 +34,7 @@ package final class Membership {
     private var joining: [(Result<Void, Refusal>) -> Void] = []
     private var leaving: [() -> Void] = []
     /// Called when the cluster refuses this broker after it had joined: the process has nothing left to do.
-    package var expelled: (Refusal) -> Void = { _ in }
+    package var registrationRefused: (Refusal) -> Void = { _ in }
     /// One registration is under way, or waits to be tried again, however many heartbeats ask for it.
     private var isRegistering = false
     private var duplicateSince: Instant?
@@ -144,8 +144,8 @@ package final class Membership {
         duplicateSince = since
         // The session of the process before this one has to end first.
         let session = Int64(shard.node.settings[.brokerSessionTimeoutMilliseconds])
-        let patience = max(Self.duplicatePatienceMilliseconds, 2 * session)
-        guard shard.now < since.advanced(byMilliseconds: patience) else {
+        let timeout = max(Self.duplicateTimeoutMilliseconds, 2 * session)
+        guard shard.now < since.advanced(byMilliseconds: timeout) else {
             return refuse(
                 Refusal(
                     description:
@@ -161,7 +161,7 @@ package final class Membership {
     private func refuse(_ refusal: Refusal) {
         shard.logger.critical("the cluster refuses this broker: \(refusal.description)")
         left()
-        guard !joining.isEmpty else { return expelled(refusal) }
+        guard !joining.isEmpty else { return registrationRefused(refusal) }
         let waiting = joining
         joining = []
         for done in waiting { done(.failure(refusal)) }
@@ -200,10 +200,10 @@ package final class Membership {
             let isLatest = beatSince == sent
             if isLatest { beatSince = nil }
             switch result {
-            case .success(.success(let standing)):
+            case .success(.success(let status)):
                 if let report = heartbeat.loads { loads.acknowledged(report) }
-                if standing.wantsLoads == true { loads.forgotten() }
-                answered(standing)
+                if status.wantsLoads == true { loads.forgotten() }
+                answered(status)
             case .success(.failure(let refusal)):
                 guard isLatest else { return }
                 // The cluster does without it already.
@@ -236,15 +236,15 @@ package final class Membership {
         }
     }
 
-    private func answered(_ standing: BrokerStanding) {
+    private func answered(_ status: BrokerStatus) {
         acknowledgedAt = shard.now
         // Also where nobody asks: a replica that is slow later must not look like one that has not come yet.
         _ = shard.absence()
         hasHeard = !leaving.isEmpty
-        if standing.shouldShutDown, !leaving.isEmpty { return left() }
+        if status.shouldShutDown, !leaving.isEmpty { return left() }
         settle()
         // The image that lifts the fence may come a moment later than the answer.
-        guard standing.isFenced || !joining.isEmpty || !leaving.isEmpty else { return }
+        guard status.isFenced || !joining.isEmpty || !leaving.isEmpty else { return }
         beatSoon(afterMilliseconds: 20)
     }
 

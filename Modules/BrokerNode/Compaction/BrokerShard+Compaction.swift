@@ -9,10 +9,10 @@ extension BrokerShard {
         guard directory != .failed else { return [] }
         let wall = wallClock
         return partitions.values.compactMap { partition in
-            guard let standing = partition.compactionStanding(at: wall), standing.isDue else { return nil }
+            guard let status = partition.compactionStatus(at: wall), status.isDue else { return nil }
             return CompactionCandidate(
                 partition: partition.id, topic: partition.topic, isInternal: partition.settings.isInternal,
-                standing: standing)
+                status: status)
         }
     }
 
@@ -144,7 +144,7 @@ extension BrokerShard {
 
 extension Partition {
     /// Nil when the topic is not compacted.
-    func compactionStanding(at wall: Timestamp) -> CompactionStanding? {
-        log.compactionStanding(at: wall, below: lastStableOffset)
+    func compactionStatus(at wall: Timestamp) -> CompactionStatus? {
+        log.compactionStatus(at: wall, below: lastStableOffset)
     }
 }

@@ -8,13 +8,13 @@ package struct CompactionCandidate: Sendable {
     package let partition: PartitionID
     package let topic: String
     package let isInternal: Bool
-    package let standing: CompactionStanding
+    package let status: CompactionStatus
 
-    package init(partition: PartitionID, topic: String, isInternal: Bool, standing: CompactionStanding) {
+    package init(partition: PartitionID, topic: String, isInternal: Bool, status: CompactionStatus) {
         self.partition = partition
         self.topic = topic
         self.isInternal = isInternal
-        self.standing = standing
+        self.status = status
     }
 }
 
@@ -111,8 +111,8 @@ extension CompactionCandidate {
 
     func comesBefore(_ other: CompactionCandidate) -> Bool {
         if isInternal != other.isInternal { return isInternal }
-        if standing.isOverdue != other.standing.isOverdue { return standing.isOverdue }
-        if standing.dirtyRatio != other.standing.dirtyRatio { return standing.dirtyRatio > other.standing.dirtyRatio }
+        if status.isOverdue != other.status.isOverdue { return status.isOverdue }
+        if status.dirtyRatio != other.status.dirtyRatio { return status.dirtyRatio > other.status.dirtyRatio }
         return partition < other.partition
     }
 }

@@ -18,20 +18,20 @@ extension BrokerShard {
         for topic in request.topicData {
             let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
             for partition in topic.partitionData {
-                let address = refusal.map { .refused($0) } ?? address(partition.index, of: topic, context)
-                let records = records(of: partition, at: address, in: request, context)
+                let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
+                let records = records(of: partition, at: resolved, in: request, context)
                 // Most requests are for one partition: there is nothing to split and nothing to gather.
                 if topic.partitionData.count == 1, request.topicData.count == 1 {
                     return produceOne(records, request, context)
                 }
-                items.append((records.addressed.id, records))
+                items.append((records.resolved.id, records))
             }
         }
         let (home, rate) = (index, context.rates?.request)
         askPartitions(
             items,
             { shard, _, records, reply in
-                shard.charging(shard.index == home ? nil : rate) { shard.take(records, reply: reply) }
+                shard.charging(shard.index == home ? nil : rate) { shard.appendProduced(records, reply: reply) }
             }
         ) { [self] answers in
             answerProduce(request, answers, context)
@@ -46,28 +46,30 @@ extension BrokerShard {
     }
 
     private func produceOne(_ records: ProducedRecords, _ request: ProduceRequest, _ context: RequestContext) {
-        let owner = records.addressed.id.map { shard(of: $0) } ?? index
+        let owner = records.resolved.id.map { shard(of: $0) } ?? index
         let reply: ProduceReply = { [self] answer in answerOne(request, answer, context) }
-        guard owner != index else { return take(records, reply: reply) }
+        guard owner != index else { return appendProduced(records, reply: reply) }
         let rate = context.rates?.request
-        ask(owner, { shard, reply in shard.charging(rate) { shard.take(records, reply: reply) } }, then: reply)
+        ask(
+            owner, { shard, reply in shard.charging(rate) { shard.appendProduced(records, reply: reply) } }, then: reply
+        )
     }
 
     private func records(
-        of partition: ProduceRequest.PartitionProduceData, at address: Addressed, in request: ProduceRequest,
+        of partition: ProduceRequest.PartitionProduceData, at resolved: ResolvedPartition, in request: ProduceRequest,
         _ context: RequestContext
     ) -> ProducedRecords {
         ProducedRecords(
-            addressed: address, bytes: partition.records, acks: RequiredAcks(rawValue: request.acks),
+            resolved: resolved, bytes: partition.records, acks: RequiredAcks(rawValue: request.acks),
             expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
             timeoutMilliseconds: Int64(max(0, request.timeoutMs)), transactionalID: request.transactionalID,
             version: context.version)
     }
 
-    private func address(
+    private func resolve(
         _ index: Int32, of topic: ProduceRequest.TopicProduceData, _ context: RequestContext
-    ) -> Addressed {
-        context.version >= 13 ? address(topic.topicID, index) : address(topic.name, index)
+    ) -> ResolvedPartition {
+        context.version >= 13 ? resolve(topic.topicID, index) : resolve(topic.name, index)
     }
 
     /// As `answerProduce`; records that were taken are answered in memory that serves all requests for one partition.
@@ -113,7 +115,7 @@ extension BrokerShard {
                 var one = partitionResponse(partition.index, answer, version: context.version)
                 if context.version >= 10, let code = answer.failure?.kafkaCode,
                     let leader = leaders.leader(
-                        of: address(partition.index, of: topic, context), refused: code, by: self)
+                        of: resolve(partition.index, of: topic, context), refused: code, by: self)
                 {
                     one.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
                 }
@@ -175,7 +177,7 @@ extension ProduceResponse {
 
 /// The records of one partition of a produce request.
 struct ProducedRecords: Sendable {
-    let addressed: Addressed
+    let resolved: ResolvedPartition
     let bytes: SharedBytes?
     let acks: RequiredAcks?
     /// Where the partition has to end; nil: anywhere.
@@ -191,9 +193,9 @@ extension BrokerShard {
     typealias ProduceReply = (Result<ProducedBatch, ProduceFailure>) -> Void
 
     /// Validates what a client sent to a partition of this shard, and stages it.
-    func take(_ records: ProducedRecords, reply: @escaping ProduceReply) {
+    func appendProduced(_ records: ProducedRecords, reply: @escaping ProduceReply) {
         let id: PartitionID
-        switch records.addressed {
+        switch records.resolved {
         case .known(let known): id = known
         case .unknownPartition: return reply(.failure(.unknownPartition))
         case .unknownTopicID: return reply(.failure(.unknownTopicID))
@@ -213,7 +215,7 @@ extension BrokerShard {
                 expectedEnd: records.expectedEnd)
             // One look at the attributes: whoever uses no transactions pays for no more.
             guard valid.header.isOrdinary else {
-                return takeTransactional(valid, records, in: partition, terms, reply: reply)
+                return appendTransactional(valid, records, in: partition, terms, reply: reply)
             }
             try stage(valid, in: partition, terms, at: wall, reply: reply)
         } catch {

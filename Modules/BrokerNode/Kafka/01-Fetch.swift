@@ -71,7 +71,7 @@ final class LongPoll {
     private let context: RequestContext
     private let request: FetchRequest
     private let fetch: FetchSessions.Fetch
-    private var addresses: [Addressed] = []
+    private var addresses: [ResolvedPartition] = []
     /// Of the access rules that `addresses` were looked up by.
     private var securityGeneration: UInt64 = 0
     private var deadlineTimer: TimerID?
@@ -100,9 +100,9 @@ final class LongPoll {
         addresses = fetch.targets.map { target in
             switch target.topic {
             case .id(let id):
-                gate?.refusal(.read, topic: nil, id).map { .refused($0) } ?? shard.address(id, target.index.rawValue)
+                gate?.refusal(.read, topic: nil, id).map { .refused($0) } ?? shard.resolve(id, target.index.rawValue)
             case .name(let name):
-                gate?.refusal(.read, .topic, name).map { .refused($0) } ?? shard.address(name, target.index.rawValue)
+                gate?.refusal(.read, .topic, name).map { .refused($0) } ?? shard.resolve(name, target.index.rawValue)
             }
         }
         gate?.tell()
@@ -248,7 +248,7 @@ final class LongPoll {
     }
 
     private func add(
-        _ target: FetchTarget, at address: Addressed, _ outcome: Outcome, to answer: inout FetchAnswer
+        _ target: FetchTarget, at address: ResolvedPartition, _ outcome: Outcome, to answer: inout FetchAnswer
     ) {
         var partition = FetchResponse.PartitionData()
         partition.partitionIndex = target.index.rawValue
@@ -335,7 +335,7 @@ private struct FetchAnswer {
 extension BrokerShard {
     /// Reads partitions one after the other until `byteCountMax` is used up; the rest is told its offsets only.
     func readAll(
-        _ asked: [(Addressed, FetchTarget)], for reader: RecordReader, byteCountMax: Int,
+        _ asked: [(ResolvedPartition, FetchTarget)], for reader: RecordReader, byteCountMax: Int,
         reply: @escaping ([Result<PartitionRead, ReadFailure>]) -> Void
     ) {
         var outcomes: [Result<PartitionRead, ReadFailure>] = []
@@ -344,7 +344,7 @@ extension BrokerShard {
     }
 
     private func readNext(
-        _ asked: [(Addressed, FetchTarget)], for reader: RecordReader, byteCountLeft: Int, isFirst: Bool,
+        _ asked: [(ResolvedPartition, FetchTarget)], for reader: RecordReader, byteCountLeft: Int, isFirst: Bool,
         _ outcomes: [Result<PartitionRead, ReadFailure>],
         reply: @escaping ([Result<PartitionRead, ReadFailure>]) -> Void
     ) {
@@ -420,7 +420,7 @@ extension FetchResponse.AbortedTransaction {
 
 extension ReadFailure {
     /// Why nothing is read at an address that is not known.
-    fileprivate init(_ address: Addressed) {
+    fileprivate init(_ address: ResolvedPartition) {
         switch address {
         case .known(let id): preconditionFailure("partition \(id) can be read")
         case .unknownPartition: self = .unknownPartition

@@ -53,7 +53,7 @@ extension BrokerShard {
                 let question = OffsetQuestion(
                     query: OffsetQuery(partition.timestamp, version: context.version), readsCommitted: readsCommitted,
                     epoch: LeaderEpoch(partition.currentLeaderEpoch))
-                return (id: address(topic.name, partition.partitionIndex).id, item: question)
+                return (id: resolve(topic.name, partition.partitionIndex).id, item: question)
             }
         }
         askLeaders(items, { $0.findOffset($2, in: $1, reply: $3) }) { [self] answers in

@@ -16,7 +16,7 @@ extension BrokerShard {
             let visible = image.topicsByName().filter { allows(context.connection.client, .describe, .topic, $0.name) }
             return answerMetadata(visible.map { describe($0, context) }, request, context)
         }
-        let wanted = named.withoutRepeats(of: \.reference)
+        let wanted = named.uniqued(on: \.reference)
         let mayCreate =
             (context.version < 4 || request.allowAutoTopicCreation) && configs.settings[.autoCreateTopics]
         let refused = refused(wanted, mayCreate: mayCreate, context)

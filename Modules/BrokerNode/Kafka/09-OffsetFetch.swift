@@ -14,7 +14,7 @@ extension BrokerShard {
 
     private func fetchOffsets(_ request: KafkaProtocol.OffsetFetchRequest, _ context: RequestContext) {
         var request = request
-        request.groups = request.groups.withoutRepeats(of: \.groupID)
+        request.groups = request.groups.uniqued(on: \.groupID)
         let refused = takeRefusedTopics(from: &request, context)
         let asked = groupRequests(of: request, version: context.version)
         let byGroup = Dictionary(uniqueKeysWithValues: asked.map { ($0.group, $0) })
@@ -68,7 +68,7 @@ extension BrokerShard {
             let partitions = request.topics.map { topics in
                 topics.flatMap {
                     wanted($0.partitionIndexes, of: $0.name, image.topic(named: $0.name)?.id)
-                }.withoutRepeats(of: \.partition)
+                }.uniqued(on: \.partition)
             }
             return [
                 Groups.OffsetFetchRequest(
@@ -84,7 +84,7 @@ extension BrokerShard {
                     // A topic id that is not known has no name that a commit could be found under.
                     guard let name = image.topic(topic.topicID)?.name else { return [] }
                     return wanted(topic.partitionIndexes, of: name, topic.topicID)
-                }.withoutRepeats(of: \.partition)
+                }.uniqued(on: \.partition)
             }
             return Groups.OffsetFetchRequest(
                 group: GroupID(group.groupID), partitions: partitions, requiresStable: request.requireStable)

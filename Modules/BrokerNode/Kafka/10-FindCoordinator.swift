@@ -96,7 +96,7 @@ extension BrokerShard {
 
     /// Version 4 asks for several keys at once (KIP-699).
     private func keys(of request: FindCoordinatorRequest, _ context: RequestContext) -> [String] {
-        context.version >= 4 ? request.coordinatorKeys.withoutRepeats { $0 } : [request.key]
+        context.version >= 4 ? request.coordinatorKeys.uniqued { $0 } : [request.key]
     }
 
     private func respondCoordinators(_ found: [FindCoordinatorResponse.Coordinator], _ context: RequestContext) {

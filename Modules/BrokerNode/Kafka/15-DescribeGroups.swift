@@ -8,7 +8,7 @@ internal import Primitives
 extension BrokerShard {
     func describeGroups(_ request: DescribeGroupsRequest, _ context: RequestContext) {
         askGroups(
-            request.groups.withoutRepeats { $0 }.map { GroupID($0) }, { .describe($0) },
+            request.groups.uniqued { $0 }.map { GroupID($0) }, { .describe($0) },
             { reply in
                 guard case .describe(let found) = reply else {
                     preconditionFailure("a describe was answered with \(reply)")

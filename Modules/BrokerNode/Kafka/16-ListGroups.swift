@@ -48,8 +48,9 @@ extension BrokerShard {
         _ request: ListRequest, reply: @escaping (Result<[Groups.ListedGroup], GroupRefusal>) -> Void
     ) {
         guard !groups.isEmpty else { return reply(.success([])) }
-        let shells = groups.sorted { $0.key < $1.key }.map(\.value)
-        let gathering = Gathering<Result<[Groups.ListedGroup], GroupRefusal>>(count: shells.count) { parts in
+        let coordinatorDrivers = groups.sorted { $0.key < $1.key }.map(\.value)
+        let gathering = Gathering<Result<[Groups.ListedGroup], GroupRefusal>>(count: coordinatorDrivers.count) {
+            parts in
             let refusal = parts.compactMap { part -> GroupRefusal? in
                 if case .failure(let refusal) = part { return refusal }
                 return nil
@@ -57,8 +58,8 @@ extension BrokerShard {
             if let refusal { return reply(.failure(refusal)) }
             reply(.success(parts.flatMap { (try? $0.get()) ?? [] }))
         }
-        for (place, shell) in shells.enumerated() {
-            shell.submit(.list(request)) { answer in
+        for (place, coordinatorDriver) in coordinatorDrivers.enumerated() {
+            coordinatorDriver.submit(.list(request)) { answer in
                 guard case .list(let result) = answer else {
                     preconditionFailure("a list was answered with \(answer)")
                 }

@@ -18,7 +18,7 @@ extension BrokerShard {
                 configs: topic.configs.map { NewTopic.Config(name: $0.name, value: $0.value) })
         }
         let validateOnly = context.version >= 1 && request.validateOnly
-        var gate = MutationGate(context, strictFrom: 6, isRehearsal: validateOnly, at: now)
+        var gate = MutationGate(context, strictFrom: 6, validateOnly: validateOnly, at: now)
         let admitted = topics.map { gate.admits($0.countedPartitions(configs.settings)) }
         let wait = gate.waitNanoseconds
         command(CreateTopics(topics.keeping(admitted), validateOnly: validateOnly)) { [self] result in
@@ -70,7 +70,7 @@ extension BrokerShard {
         result.configs = topic.configs.map { entry in
             var config = CreateTopicsResponse.CreatableTopicConfigs()
             config.name = entry.name
-            config.value = entry.value?.sayable
+            config.value = entry.value?.fittingKafkaString
             config.configSource = entry.origin.kafkaSource
             config.isSensitive = entry.definition.isSensitive
             return config

@@ -9,7 +9,7 @@ extension BrokerShard {
     func deleteRecords(_ request: DeleteRecordsRequest, _ context: RequestContext) {
         let wanted = request.furthestOffsets
         let items = wanted.flatMap { topic, offsets in
-            offsets.map { index, offset in (id: address(topic, index).id, item: offset) }
+            offsets.map { index, offset in (id: resolve(topic, index).id, item: offset) }
         }
         trim(items) { [self] answers in
             var answers = answers.makeIterator()

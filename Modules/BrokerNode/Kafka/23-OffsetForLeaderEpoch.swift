@@ -15,7 +15,7 @@ extension BrokerShard {
         let items = request.topics.flatMap { topic in
             topic.partitions.map {
                 (
-                    id: address(topic.topic, $0.partition).id,
+                    id: resolve(topic.topic, $0.partition).id,
                     item: EpochQuestion(
                         current: LeaderEpoch($0.currentLeaderEpoch), asked: LeaderEpoch($0.leaderEpoch))
                 )

@@ -74,7 +74,7 @@ extension BrokerShard {
         _ asked: AskedPartitions, to id: TransactionalID, _ producer: ProducerIdentity, onlyVerifies: Bool,
         then reply: @escaping ([ErrorCode]) -> Void
     ) {
-        let exist = asked.partitions.map { address($0.topic, $0.partition.rawValue).id != nil }
+        let exist = asked.partitions.map { resolve($0.topic, $0.partition.rawValue).id != nil }
         guard onlyVerifies || exist.allSatisfy({ $0 }) else {
             return reply(exist.map { $0 ? .operationNotAttempted : .unknownTopicOrPartition })
         }

@@ -9,7 +9,7 @@ extension BrokerShard {
     func writeTxnMarkers(_ request: WriteTxnMarkersRequest, _ context: RequestContext) {
         let items = request.markers.flatMap { marker in
             marker.topics.flatMap { topic in
-                topic.partitionIndexes.map { (id: address(topic.name, $0).id, item: TransactionMarker(marker)) }
+                topic.partitionIndexes.map { (id: resolve(topic.name, $0).id, item: TransactionMarker(marker)) }
             }
         }
         askPartitions(items, { $0.writeMarker($2, to: $1, reply: $3) }) { [self] (answers: [ErrorCode]) in

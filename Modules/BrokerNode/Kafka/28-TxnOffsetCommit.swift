@@ -34,23 +34,25 @@ extension BrokerShard {
             addsImplicitly: context.version >= 5)
         ask(
             shard(of: coordinator),
-            { shard, reply in shard.take(commit, of: producer, at: coordinator, reply: reply) },
+            { shard, reply in shard.commitOffsets(commit, of: producer, at: coordinator, reply: reply) },
             then: { [self] result in
                 answer(request, result.mapError { $0.inOffsetCommit(version: context.version) }, context)
             })
     }
 
-    private func take(
+    private func commitOffsets(
         _ commit: TransactionalCommitRequest, of producer: TransactionalProducer, at coordinator: PartitionID,
         reply: @escaping (Result<[PartitionResult], ErrorCode>) -> Void
     ) {
-        guard let shell = groups[coordinator.index], let partition = partitions[coordinator], partition.isLeader else {
+        guard let coordinatorDriver = groups[coordinator.index], let partition = partitions[coordinator],
+            partition.isLeader
+        else {
             return reply(.failure(.notCoordinator))
         }
-        guard shell.isLoaded else { return reply(.failure(.coordinatorLoadInProgress)) }
+        guard coordinatorDriver.isLoaded else { return reply(.failure(.coordinatorLoadInProgress)) }
         admit(producer, to: partition) { refusal in
             if let refusal { return reply(.failure(refusal)) }
-            shell.submit(.commitTransactionalOffsets(commit)) { answer in
+            coordinatorDriver.submit(.commitTransactionalOffsets(commit)) { answer in
                 guard case .commitOffsets(let result) = answer else {
                     preconditionFailure("a commit was answered with \(answer)")
                 }

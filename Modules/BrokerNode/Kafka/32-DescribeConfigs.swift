@@ -7,7 +7,7 @@ internal import Primitives
 extension BrokerShard {
     func describeConfigs(_ request: DescribeConfigsRequest, _ context: RequestContext) {
         var response = DescribeConfigsResponse()
-        response.results = request.resources.withoutRepeats(of: \.target).map { resource in
+        response.results = request.resources.uniqued(on: \.target).map { resource in
             var result = DescribeConfigsResponse.DescribeConfigsResult()
             result.resourceType = resource.resourceType
             result.resourceName = resource.resourceName
@@ -64,7 +64,7 @@ extension DescribeConfigsResponse.DescribeConfigsResourceResult {
     fileprivate init(_ entry: ConfigEntry, _ request: DescribeConfigsRequest, version: Int16) {
         self.init()
         name = entry.name
-        value = entry.value?.sayable
+        value = entry.value?.fittingKafkaString
         readOnly = entry.definition.scope == .readOnly && entry.definition.brokerSettings.isEmpty && !entry.isOfTopic
         if version >= 1 { configSource = entry.origin.kafkaSource } else { isDefault = entry.isDefault }
         isSensitive = entry.definition.isSensitive
@@ -72,7 +72,7 @@ extension DescribeConfigsResponse.DescribeConfigsResourceResult {
             synonyms = entry.synonyms.map {
                 var synonym = DescribeConfigsResponse.DescribeConfigsSynonym()
                 synonym.name = $0.name
-                synonym.value = $0.value.sayable
+                synonym.value = $0.value.fittingKafkaString
                 synonym.source = $0.origin.kafkaSource
                 return synonym
             }

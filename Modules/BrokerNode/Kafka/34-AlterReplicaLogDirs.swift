@@ -15,7 +15,7 @@ extension BrokerShard {
                 result.partitions = topic.partitions.map { index in
                     var partition = AlterReplicaLogDirsResponse.AlterReplicaLogDirPartitionResult()
                     partition.partitionIndex = index
-                    partition.errorCode = outcome(ofMoving: address(topic.name, index).id, to: folder.path).rawValue
+                    partition.errorCode = outcome(ofMoving: resolve(topic.name, index).id, to: folder.path).rawValue
                     return partition
                 }
                 return result

@@ -12,7 +12,7 @@ extension BrokerShard {
                 topic: topic.name, totalCount: topic.count,
                 assignment: (topic.assignments ?? []).map { $0.brokerIDs.map { NodeID($0) } })
         }
-        var gate = MutationGate(context, strictFrom: 3, isRehearsal: request.validateOnly, at: now)
+        var gate = MutationGate(context, strictFrom: 3, validateOnly: request.validateOnly, at: now)
         let admitted = topics.map { topic in
             gate.admits(max(0, Int(topic.totalCount) - image.partitionCount(of: .name(topic.topic))))
         }

@@ -12,7 +12,7 @@ extension BrokerShard {
         // No list and an empty one mean everybody.
         let names = asked.isEmpty ? image.security.users() : asked
         let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
-        response.results = names.withoutRepeats(of: \.self).map { name in
+        response.results = names.uniqued(on: \.self).map { name in
             var result = DescribeUserScramCredentialsResponse.DescribeUserScramCredentialsResult()
             result.user = name
             result.errorMessage = nil

@@ -21,10 +21,10 @@ extension BrokerShard {
                 respond(response, to: context)
             case .success(let quorum):
                 var response = DescribeQuorumResponse()
-                response.topics = request.topics.withoutRepeats(of: \.topicName).map { topic in
+                response.topics = request.topics.uniqued(on: \.topicName).map { topic in
                     var answer = DescribeQuorumResponse.TopicData()
                     answer.topicName = topic.topicName
-                    answer.partitions = topic.partitions.withoutRepeats(of: \.partitionIndex).map { partition in
+                    answer.partitions = topic.partitions.uniqued(on: \.partitionIndex).map { partition in
                         let isKnown = topic.topicName == Self.metadataTopic && partition.partitionIndex == 0
                         return partitionData(partition.partitionIndex, isKnown ? quorum : nil, context)
                     }

@@ -18,10 +18,10 @@ extension BrokerShard {
                 FeatureUpdate(name: update.feature, level: max(0, update.maxVersionLevel), direction: direction))
         }
         // The command takes each update for itself: a rehearsal decides about all.
-        command(UpdateFeatures(updates, validateOnly: true)) { [self] rehearsed in
-            let isRehearsalOnly = context.version >= 1 && request.validateOnly
-            guard case .success(let outcomes) = rehearsed, !isRehearsalOnly, outcomes.allSatisfy({ !$0.isRefused })
-            else { return respond(request, context, rehearsed) }
+        command(UpdateFeatures(updates, validateOnly: true)) { [self] validated in
+            let validateOnly = context.version >= 1 && request.validateOnly
+            guard case .success(let outcomes) = validated, !validateOnly, outcomes.allSatisfy({ !$0.isRefused })
+            else { return respond(request, context, validated) }
             command(UpdateFeatures(updates)) { [self] in respond(request, context, $0) }
         }
     }

@@ -16,7 +16,7 @@ extension BrokerShard {
         }
         let topics = request.topics
         let items = topics.flatMap { topic in
-            topic.partitionIndexes.map { (id: address(topic.name, $0).id, item: ()) }
+            topic.partitionIndexes.map { (id: resolve(topic.name, $0).id, item: ()) }
         }
         askLeaders(items, { _, partition, _, reply in reply(.success(partition.log.describeProducers())) }) {
             [self] (answers: [Result<[ProducerDescription], ErrorCode>]) in

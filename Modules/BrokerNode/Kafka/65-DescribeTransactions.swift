@@ -7,7 +7,7 @@ internal import Transactions
 
 extension BrokerShard {
     func describeTransactions(_ request: DescribeTransactionsRequest, _ context: RequestContext) {
-        let ids = request.transactionalIDs.withoutRepeats { $0 }
+        let ids = request.transactionalIDs.uniqued { $0 }
         describeTransactions(ids.map { TransactionalID($0) }) { [self] results in
             var response = DescribeTransactionsResponse()
             response.transactionStates = zip(ids, results).map { id, result in

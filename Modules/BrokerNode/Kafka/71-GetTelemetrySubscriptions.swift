@@ -28,7 +28,7 @@ extension BrokerShard {
             response.pushIntervalMs = subscription.intervalMilliseconds
             response.telemetryMaxBytes = Int32(clamping: limits.telemetryByteCountMax)
             // No metric has a name as long as what is left out.
-            response.requestedMetrics = subscription.metrics.compactMap(\.sayable)
+            response.requestedMetrics = subscription.metrics.compactMap(\.fittingKafkaString)
         } catch {
             response.errorCode = error.kafkaCode.rawValue
         }

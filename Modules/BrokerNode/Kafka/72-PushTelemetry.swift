@@ -10,11 +10,11 @@ extension BrokerShard {
     /// Takes what a client measured (KIP-714).
     func pushTelemetry(_ request: PushTelemetryRequest, _ context: RequestContext) {
         var response = PushTelemetryResponse()
-        response.errorCode = take(request, context).rawValue
+        response.errorCode = acceptPush(request, context).rawValue
         respond(response, to: context)
     }
 
-    private func take(_ request: PushTelemetryRequest, _ context: RequestContext) -> ErrorCode {
+    private func acceptPush(_ request: PushTelemetryRequest, _ context: RequestContext) -> ErrorCode {
         guard request.clientInstanceID != .zero else { return .invalidRequest }
         let id = ClientInstanceID(request.clientInstanceID)
         let subscription = clientSubscription(of: id, context)
@@ -34,7 +34,7 @@ extension BrokerShard {
         do {
             let expanded = try telemetryDecompressor.decompress(request.metrics, codec: codec)
             let readings = try OTLPMetrics.readings(in: expanded)
-            node.clientMetrics.take(readings, of: id, byteCount: request.metrics.count)
+            node.clientMetrics.record(readings, of: id, byteCount: request.metrics.count)
             return .none
         } catch {
             node.clientMetrics.countUnreadable()

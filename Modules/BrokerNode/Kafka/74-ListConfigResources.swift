@@ -23,7 +23,7 @@ extension BrokerShard {
             wanted = ListedResource.allCases.filter(known.contains)
         }
         for type in wanted {
-            response.configResources += names(of: type).compactMap(\.sayable).map { name in
+            response.configResources += names(of: type).compactMap(\.fittingKafkaString).map { name in
                 var resource = ListConfigResourcesResponse.ConfigResource()
                 resource.resourceName = name
                 if context.version >= 1 { resource.resourceType = type.rawValue }

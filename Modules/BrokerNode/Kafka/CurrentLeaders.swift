@@ -10,7 +10,7 @@ struct CurrentLeaders {
 
     /// The leader that a refusal with `code` names, and its epoch; nil where metadata knows no better one.
     mutating func leader(
-        of address: Addressed, refused code: ErrorCode, by shard: BrokerShard
+        of address: ResolvedPartition, refused code: ErrorCode, by shard: BrokerShard
     ) -> (id: NodeID, epoch: LeaderEpoch)? {
         guard code == .notLeaderOrFollower || code == .fencedLeaderEpoch else { return nil }
         guard let partition = address.id.flatMap({ shard.image.partition($0) }), partition.leader != .none else {

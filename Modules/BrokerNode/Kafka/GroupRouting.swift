@@ -44,7 +44,7 @@ extension BrokerShard {
     }
 
     private func submit(_ request: GroupRequest, to index: PartitionIndex, reply: @escaping (GroupReply) -> Void) {
-        guard let shell = groups[index] else { return reply(request.refused(.notCoordinator)) }
-        shell.submit(request, reply: reply)
+        guard let coordinatorDriver = groups[index] else { return reply(request.refused(.notCoordinator)) }
+        coordinatorDriver.submit(request, reply: reply)
     }
 }

@@ -20,7 +20,7 @@ final class LossLedger {
     private var written: [String: [UInt8]] = [:]
     private var isLoaded = false
     private var isWriting = false
-    private var hasResigned = false
+    private var isStopped = false
 
     init(partition: Partition, shard: BrokerShard) {
         self.partition = partition
@@ -30,7 +30,7 @@ final class LossLedger {
     /// Reads what is there, then writes what is missing.
     func load() {
         shard.replay(
-            partition, while: { [weak self] in self?.hasResigned == false },
+            partition, while: { [weak self] in self?.isStopped == false },
             { [weak self] batch in try self?.replay(batch) }
         ) { [weak self] in
             self?.isLoaded = true
@@ -45,11 +45,11 @@ final class LossLedger {
         }
     }
 
-    func resign() { hasResigned = true }
+    func stop() { isStopped = true }
 
     /// Writes what the metadata knows and the topic does not.
     func write() {
-        guard isLoaded, !isWriting, !hasResigned else { return }
+        guard isLoaded, !isWriting, !isStopped else { return }
         let wall = shard.wallClock
         var builder = BatchBuilder()
         var new: [String: [UInt8]] = [:]
@@ -65,7 +65,7 @@ final class LossLedger {
         }
         guard !new.isEmpty else { return }
         isWriting = true
-        shard.keep(builder.build(using: shard.codecs.compressor), in: partition) { [weak self] failure in
+        shard.appendInternal(builder.build(using: shard.codecs.compressor), in: partition) { [weak self] failure in
             guard let self else { return }
             guard failure == nil else { return writeLater() }
             written.merge(new) { $1 }

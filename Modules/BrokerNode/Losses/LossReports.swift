@@ -46,8 +46,9 @@ final class LossReports {
         guard !losses.isEmpty, shard.isRegistered else { return }
         for loss in losses {
             if let partition = shard.partitions[loss.partition] { report(loss, of: partition) }
-            for (index, shell) in shard.groups.sorted(by: { $0.key < $1.key }) where shell.isLoaded {
-                reportGroups(of: shell, index, touchedBy: loss)
+            for (index, coordinatorDriver) in shard.groups.sorted(by: { $0.key < $1.key })
+            where coordinatorDriver.isLoaded {
+                reportGroups(of: coordinatorDriver, index, touchedBy: loss)
             }
         }
         if shard.index == BrokerShard.controllerShard { ensureTopic() }
@@ -66,14 +67,16 @@ final class LossReports {
         }
     }
 
-    private func reportGroups(of shell: GroupShell, _ index: PartitionIndex, touchedBy loss: LossManifest) {
+    private func reportGroups(
+        of coordinatorDriver: GroupCoordinatorDriver, _ index: PartitionIndex, touchedBy loss: LossManifest
+    ) {
         guard let start = loss.lossStart, let topic = shard.image.topic(loss.partition.topic) else { return }
         let place = TopicPartition(topic: topic.name, partition: loss.partition.index)
         let known = Set(loss.groups.map(\.group))
         guard known.count < LossManifest.groupCountMax else { return }
-        let touched = shell.coordinator.groupIDs.compactMap { group -> TouchedGroup? in
+        let touched = coordinatorDriver.coordinator.groupIDs.compactMap { group -> TouchedGroup? in
             guard !known.contains(group.rawValue),
-                let committed = shell.coordinator.committedOffset(of: group, in: place),
+                let committed = coordinatorDriver.coordinator.committedOffset(of: group, in: place),
                 committed.isTouched(by: loss, from: start)
             else { return nil }
             return TouchedGroup(group: group.rawValue, committedOffset: committed.offset)
@@ -114,19 +117,19 @@ extension LossReports {
     /// Whether a follower may drop what its leader does not have. When an unclean election took it away, the manifest has
     /// to know first; until it does, the leader is told to ask again.
     func mayDiscard(_ decision: FollowerDecision, of partition: Partition, in epoch: LeaderEpoch) -> Bool {
-        let standing = partition.standing
-        guard standing.logStart < standing.logEnd else { return true }
+        let status = partition.status
+        guard status.logStart < status.logEnd else { return true }
         // The election and its manifest come in one piece of metadata.
         guard let known = shard.image.partition(partition.id), known.leaderEpoch >= epoch else { return false }
-        guard let loss = shard.image.loss(of: partition.id, endingEpoch: standing.lastEpoch) else { return true }
+        guard let loss = shard.image.loss(of: partition.id, endingEpoch: status.lastEpoch) else { return true }
         let start: Offset
         switch decision {
         case .append, .answer: return true
         case .cut(let offset): start = offset
         // What the leader no longer has because it is old is no loss.
-        case .restart: start = max(standing.logStart, min(loss.logEnd ?? standing.logStart, standing.logEnd))
+        case .restart: start = max(status.logStart, min(loss.logEnd ?? status.logStart, status.logEnd))
         }
-        if loss.account(of: shard.node.id)?.covers(start..<standing.logEnd) == true { return true }
+        if loss.account(of: shard.node.id)?.covers(start..<status.logEnd) == true { return true }
         // The leader asks again and again; an account reads the header of every batch that would go.
         guard !pending.contains(Pending(loss)) else { return false }
         do throws(DiskFault) {

@@ -24,7 +24,7 @@ final class ClientMetricsBoard: Sendable {
     }
 
     /// Keeps what a push of `byteCount` bytes said.
-    func take(_ readings: [ClientReading], of id: ClientInstanceID, byteCount: Int) {
+    func record(_ readings: [ClientReading], of id: ClientInstanceID, byteCount: Int) {
         state.withLock { state in
             state.instances.keep(readings, of: id)
             state.takenCount += 1

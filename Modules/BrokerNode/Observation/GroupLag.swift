@@ -246,14 +246,15 @@ extension BrokerShard {
     /// What the groups read that one partition of `__consumer_offsets` holds, by group, topic and partition.
     fileprivate func positions(of coordinator: PartitionIndex, _ room: GroupPositions.Room) -> GroupPositions {
         var found = GroupPositions()
-        guard let shell = groups[coordinator], shell.isLoaded else { return found }
-        for group in shell.coordinator.groupIDs {
+        guard let coordinatorDriver = groups[coordinator], coordinatorDriver.isLoaded else { return found }
+        for group in coordinatorDriver.coordinator.groupIDs {
             guard found.committed.count < room.committed else {
                 found.leftOutGroupCount += 1
                 continue
             }
-            let committed = Dictionary(uniqueKeysWithValues: shell.coordinator.committedOffsets(of: group) ?? [])
-            let facts = GroupFacts(shell.coordinator.description(of: group))
+            let committed = Dictionary(
+                uniqueKeysWithValues: coordinatorDriver.coordinator.committedOffsets(of: group) ?? [])
+            let facts = GroupFacts(coordinatorDriver.coordinator.description(of: group))
             let read = facts.partitions(committed: committed, in: image)
             found.add(read.compactMap { position(of: $0, group: group) }, room)
         }
@@ -261,7 +262,7 @@ extension BrokerShard {
     }
 
     private func position(of read: GroupPartition, group: GroupID) -> GroupPosition? {
-        guard let id = address(read.partition.topic, read.partition.partition.rawValue).id else { return nil }
+        guard let id = resolve(read.partition.topic, read.partition.partition.rawValue).id else { return nil }
         return GroupPosition(
             group: group.rawValue, topic: read.partition.topic, partition: id, owner: shard(of: id),
             leader: image.partition(id)?.leader ?? .none, committed: read.committed?.offset)

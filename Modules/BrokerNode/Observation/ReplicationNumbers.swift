@@ -6,7 +6,7 @@ internal import Replication
 internal import Telemetry
 
 /// How a partition stands with its replicas, as its shard sees it.
-struct PartitionStanding: Sendable {
+struct PartitionStatus: Sendable {
     var isLed = false
     var isOffline = false
     var isUnderReplicated = false
@@ -25,30 +25,30 @@ struct FollowerLag: Sendable {
 }
 
 extension BrokerShard {
-    func standing(of partition: Partition) -> PartitionStanding {
-        var standing = PartitionStanding()
-        guard let image = image.partition(partition.id) else { return standing }
-        standing.isOffline = image.isOffline
-        guard let leader = partition.leader else { return standing }
+    func status(of partition: Partition) -> PartitionStatus {
+        var status = PartitionStatus()
+        guard let image = image.partition(partition.id) else { return status }
+        status.isOffline = image.isOffline
+        guard let leader = partition.leader else { return status }
         let inSyncMin = partition.settings.inSyncReplicasMin
-        standing.isLed = true
-        standing.isUnderReplicated = image.isUnderReplicated
-        standing.isUnderMinInSync = image.isUnderMinInSync(inSyncMin)
-        standing.isAtMinInSync =
+        status.isLed = true
+        status.isUnderReplicated = image.isUnderReplicated
+        status.isUnderMinInSync = image.isUnderMinInSync(inSyncMin)
+        status.isAtMinInSync =
             image.inSyncReplicas.count == inSyncMin && image.inSyncReplicas.count < image.replicas.count
-        standing.isReassigning = image.isReassigning
+        status.isReassigning = image.isReassigning
         let now = now
-        standing.followers = leader.views.map { view in
+        status.followers = leader.views.map { view in
             let since = view.lastCaughtUp ?? partition.leadingSince
             return FollowerLag(
                 follower: view.node, recordCount: max(0, view.lag),
                 nanoseconds: view.lag > 0 ? max(0, now.nanoseconds - since.nanoseconds) : 0)
         }
-        return standing
+        return status
     }
 }
 
-extension [PartitionStanding] {
+extension [PartitionStatus] {
     func add(to set: inout MetricSet) {
         set.add(Int64(count(where: \.isLed)), to: MetricCatalogue.ledPartitions)
         set.add(Int64(count(where: \.isOffline)), to: MetricCatalogue.offlinePartitions)

@@ -17,7 +17,7 @@ extension ShardNumbers {
         addThrottles(to: &set)
         addDisk(to: &set, dataDirectory)
         replication.add(to: &set)
-        partitions.map(\.standing).add(to: &set)
+        partitions.map(\.status).add(to: &set)
         for group in groups { group.add(to: &set) }
         for coordinator in transactions { coordinator.add(to: &set) }
         cleaner?.add(to: &set)

@@ -51,13 +51,13 @@ struct PartitionNumbers: Sendable {
     let appendedBatchCount: UInt64
     let fetchedByteCount: UInt64
     let damages: [LogDamage.Evidence]
-    let standing: PartitionStanding
+    let status: PartitionStatus
     /// Nil when its topic is not compacted.
     let dirtyByteCount: Int64?
 
-    init(_ partition: Partition, _ standing: PartitionStanding, at wall: Timestamp) {
-        self.standing = standing
-        dirtyByteCount = partition.compactionStanding(at: wall)?.dirtyByteCount
+    init(_ partition: Partition, _ status: PartitionStatus, at wall: Timestamp) {
+        self.status = status
+        dirtyByteCount = partition.compactionStatus(at: wall)?.dirtyByteCount
         topic = partition.topic
         index = partition.id.index
         isInternal = partition.settings.isInternal
@@ -100,11 +100,12 @@ struct TransactionNumbers: Sendable {
     /// 0 where no transaction is open.
     let oldestMilliseconds: Int64
 
-    init(_ shell: TransactionShell, at wall: Timestamp) {
-        countByState = shell.coordinator.countByState
-        counts = shell.coordinator.counts
-        markerBacklog = shell.deliveryCount
-        oldestMilliseconds = shell.coordinator.oldestOpen.map { max(0, wall.rawValue - $0.startedAt.rawValue) } ?? 0
+    init(_ coordinatorDriver: TransactionCoordinatorDriver, at wall: Timestamp) {
+        countByState = coordinatorDriver.coordinator.countByState
+        counts = coordinatorDriver.coordinator.counts
+        markerBacklog = coordinatorDriver.deliveryCount
+        oldestMilliseconds =
+            coordinatorDriver.coordinator.oldestOpen.map { max(0, wall.rawValue - $0.startedAt.rawValue) } ?? 0
     }
 }
 
@@ -124,7 +125,7 @@ extension ShardSet {
             partitions.removeFirst(turn.count)
             let found = await value(of: index, by: deadline) { shard in
                 turn.compactMap { id in
-                    shard.partitions[id].map { PartitionNumbers($0, shard.standing(of: $0), at: shard.wallClock) }
+                    shard.partitions[id].map { PartitionNumbers($0, shard.status(of: $0), at: shard.wallClock) }
                 }
             }
             guard let found else { return nil }

@@ -13,9 +13,9 @@ struct MutationGate {
 
     /// - Parameters:
     ///   - version: From this version of the request on a client understands being refused; older ones only wait.
-    ///   - isRehearsal: Nothing is changed, so nothing is counted.
-    init(_ context: RequestContext, strictFrom version: Int16, isRehearsal: Bool = false, at now: Instant) {
-        rate = isRehearsal ? nil : context.rates?.mutation
+    ///   - validateOnly: Nothing is changed, so nothing is counted.
+    init(_ context: RequestContext, strictFrom version: Int16, validateOnly: Bool = false, at now: Instant) {
+        rate = validateOnly ? nil : context.rates?.mutation
         isStrict = context.version >= version
         self.now = now
     }

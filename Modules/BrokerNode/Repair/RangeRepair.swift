@@ -92,7 +92,7 @@ package struct RangeRepair: Sendable {
     package mutating func answered(_ answer: Answer) {
         guard case .ask = step else { preconditionFailure("an answer to \(step)") }
         switch answer {
-        case .given(let bytes): isProven ? take(bytes) : compare(bytes)
+        case .given(let bytes): isProven ? acceptBytes(bytes) : compare(bytes)
         case .damaged, .outOfRange:
             nextPeer(leaving: .missing)
         case .silent: nextPeer()
@@ -128,7 +128,7 @@ package struct RangeRepair: Sendable {
         step = .ask(peer, damage.offsets, byteCountMax: Self.pieceByteCountMax)
     }
 
-    private mutating func take(_ bytes: SharedBytes) {
+    private mutating func acceptBytes(_ bytes: SharedBytes) {
         let run = BatchRun(bytes).ending(before: damage.offsets.upperBound).beginning(at: damage.offsets.lowerBound)
         guard !run.bytes.isEmpty else { return nextPeer(leaving: .recut) }
         step = .mend(run.bytes)

@@ -27,7 +27,7 @@ package final class Repairer {
     private static let pauseMillisecondsMin: Int64 = 200
     private static let pauseMillisecondsMax: Int64 = 30_000
 
-    private final class Patient {
+    private final class DamagedPartition {
         let partition: Partition
         var told: [LogDamage] = []
         var repair: RangeRepair?
@@ -49,7 +49,7 @@ package final class Repairer {
 
     private unowned let shard: BrokerShard
     package var reader: (any ReplicaReader)?
-    private var patients: [PartitionID: Patient] = [:]
+    private var damagedPartitions: [PartitionID: DamagedPartition] = [:]
     /// When the next turn is due at the latest.
     private var turnAt: Instant?
     private(set) var metrics = RepairCounters()
@@ -57,32 +57,32 @@ package final class Repairer {
     init(shard: BrokerShard) { self.shard = shard }
 
     /// Takes up a partition whose log has damage; does nothing for one that is known.
-    func damaged(_ partition: Partition) {
+    func enroll(_ partition: Partition) {
         let id = partition.id
-        if patients[id]?.partition !== partition { patients[id] = Patient(partition) }
-        guard let patient = patients[id] else { preconditionFailure("\(partition.folder) was not enrolled") }
-        tell(patient)
+        if damagedPartitions[id]?.partition !== partition { damagedPartitions[id] = DamagedPartition(partition) }
+        guard let damaged = damagedPartitions[id] else { preconditionFailure("\(partition.folder) was not enrolled") }
+        tell(damaged)
         scheduleTurn(afterMilliseconds: 0)
     }
 
     /// Takes a damaged partition up now, however long it was to rest.
     func hurry(_ partition: Partition) {
-        damaged(partition)
-        patients[partition.id]?.restsUntil = nil
+        enroll(partition)
+        damagedPartitions[partition.id]?.restsUntil = nil
     }
 
-    private func tell(_ patient: Patient) {
-        let damages = patient.partition.log.damages
-        guard patient.told != damages else { return }
+    private func tell(_ damaged: DamagedPartition) {
+        let damages = damaged.partition.log.damages
+        guard damaged.told != damages else { return }
         for damage in damages
-        where !patient.told.contains(where: { $0.offsets.upperBound == damage.offsets.upperBound }) {
+        where !damaged.told.contains(where: { $0.offsets.upperBound == damage.offsets.upperBound }) {
             metrics.foundCount += 1
-            patient.restsUntil = nil
+            damaged.restsUntil = nil
             shard.logger.error(
-                "\(patient.partition.folder): offsets \(damage.offsets) are damaged at byte \(damage.position) of segment \(damage.segment)"
+                "\(damaged.partition.folder): offsets \(damage.offsets) are damaged at byte \(damage.position) of segment \(damage.segment)"
             )
         }
-        patient.told = damages
+        damaged.told = damages
     }
 
     // MARK: Rounds
@@ -101,58 +101,60 @@ package final class Repairer {
     private func turn() {
         guard !shard.isDraining else { return }
         let now = shard.now
-        for (id, patient) in patients.sorted(by: { $0.key < $1.key }) where !patient.isUnderWay {
-            guard patients.values.count(where: \.isUnderWay) < Self.concurrencyMax else { break }
-            guard shard.partitions[id] === patient.partition else {
-                patients[id] = nil
+        for (id, damaged) in damagedPartitions.sorted(by: { $0.key < $1.key }) where !damaged.isUnderWay {
+            guard damagedPartitions.values.count(where: \.isUnderWay) < Self.concurrencyMax else { break }
+            guard shard.partitions[id] === damaged.partition else {
+                damagedPartitions[id] = nil
                 continue
             }
-            guard patient.restsUntil ?? now <= now else { continue }
-            begin(patient)
+            guard damaged.restsUntil ?? now <= now else { continue }
+            begin(damaged)
         }
-        guard let next = patients.values.filter({ !$0.isUnderWay }).compactMap(\.restsUntil).min() else { return }
+        guard let next = damagedPartitions.values.filter({ !$0.isUnderWay }).compactMap(\.restsUntil).min() else {
+            return
+        }
         scheduleTurn(afterMilliseconds: max(1, (next.nanoseconds - now.nanoseconds) / 1_000_000 + 1))
     }
 
-    private func begin(_ patient: Patient) {
-        patient.rest = patient.partition.log.damages
-        (patient.leaderCopies, patient.isLeaderWhole) = ([], false)
-        patient.leaderEpoch = shard.image.partition(patient.partition.id)?.leaderEpoch
-        nextRange(of: patient)
+    private func begin(_ damaged: DamagedPartition) {
+        damaged.rest = damaged.partition.log.damages
+        (damaged.leaderCopies, damaged.isLeaderWhole) = ([], false)
+        damaged.leaderEpoch = shard.image.partition(damaged.partition.id)?.leaderEpoch
+        nextRange(of: damaged)
     }
 
-    private func nextRange(of patient: Patient) {
-        let log = patient.partition.log
-        guard let damage = patient.rest.first else { return endRound(of: patient) }
-        patient.rest.removeFirst()
-        guard log.damages.contains(damage) else { return nextRange(of: patient) }
+    private func nextRange(of damaged: DamagedPartition) {
+        let log = damaged.partition.log
+        guard let damage = damaged.rest.first else { return endRound(of: damaged) }
+        damaged.rest.removeFirst()
+        guard log.damages.contains(damage) else { return nextRange(of: damaged) }
         let end = damage.offsets.upperBound
-        let image = shard.image.partition(patient.partition.id)
+        let image = shard.image.partition(damaged.partition.id)
         let leader = image?.leader ?? .none
-        patient.repair = RangeRepair(
+        damaged.repair = RangeRepair(
             damage, witness: end < log.writtenOffset ? .init(end, log.epoch(of: end)) : nil,
             peers: RangeRepair.peers(
                 of: shard.node.id, replicas: image?.replicas ?? [], inSync: image?.inSyncReplicas ?? [],
                 leader: leader), leader: leader == shard.node.id ? nil : leader)
-        carryOn(patient)
+        carryOn(damaged)
     }
 
-    private func endRound(of patient: Patient) {
-        patient.repair = nil
-        let partition = patient.partition
+    private func endRound(of damaged: DamagedPartition) {
+        damaged.repair = nil
+        let partition = damaged.partition
         guard !partition.log.damages.isEmpty else {
             (partition.isDoubtful, partition.unmendableIn) = (false, nil)
-            patients[partition.id] = nil
+            damagedPartitions[partition.id] = nil
             shard.logger.notice("\(partition.folder): all damage is mended")
             partition.wakeWatchers()
             return scheduleTurn(afterMilliseconds: 0)
         }
         metrics.failedCount += 1
-        partition.isDoubtful = patient.leaderCopies.contains { $0 != .missing }
-        let isUnmendable = patient.isLeaderWhole && patient.leaderCopies.contains(.recut)
-        partition.unmendableIn = isUnmendable ? patient.leaderEpoch : nil
-        patient.restsUntil = shard.now.advanced(byMilliseconds: patient.pauseMilliseconds)
-        patient.pauseMilliseconds = min(2 * patient.pauseMilliseconds, Self.pauseMillisecondsMax)
+        partition.isDoubtful = damaged.leaderCopies.contains { $0 != .missing }
+        let isUnmendable = damaged.isLeaderWhole && damaged.leaderCopies.contains(.recut)
+        partition.unmendableIn = isUnmendable ? damaged.leaderEpoch : nil
+        damaged.restsUntil = shard.now.advanced(byMilliseconds: damaged.pauseMilliseconds)
+        damaged.pauseMilliseconds = min(2 * damaged.pauseMilliseconds, Self.pauseMillisecondsMax)
         shard.logger.warning(
             "\(partition.folder): \(partition.log.damages.count) damaged ranges are left, as no other replica could give them",
             limitedBy: "repair")
@@ -161,64 +163,64 @@ package final class Repairer {
 
     // MARK: One range
 
-    private func carryOn(_ patient: Patient) {
-        guard let repair = patient.repair else { return }
+    private func carryOn(_ damaged: DamagedPartition) {
+        guard let repair = damaged.repair else { return }
         switch repair.step {
-        case .ask(let peer, let offsets, let byteCountMax): ask(peer, offsets, byteCountMax, for: patient)
-        case .mend(let bytes): mend(patient, with: bytes)
-        case .finished(.mended): nextRange(of: patient)
+        case .ask(let peer, let offsets, let byteCountMax): ask(peer, offsets, byteCountMax, for: damaged)
+        case .mend(let bytes): mend(damaged, with: bytes)
+        case .finished(.mended): nextRange(of: damaged)
         case .finished(.exhausted(let copy)):
-            patient.leaderCopies.append(copy)
+            damaged.leaderCopies.append(copy)
             // A turn each: where nobody can be asked, thousands of ranges end at once.
-            shard.schedule(afterMilliseconds: 0) { [weak self, weak patient] in
-                guard let self, let patient, patients[patient.partition.id] === patient else { return }
-                nextRange(of: patient)
+            shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
+                guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
+                nextRange(of: damaged)
             }
         }
     }
 
-    private func ask(_ peer: NodeID, _ offsets: Range<Offset>, _ byteCountMax: Int32, for patient: Patient) {
+    private func ask(_ peer: NodeID, _ offsets: Range<Offset>, _ byteCountMax: Int32, for damaged: DamagedPartition) {
         shard.fetchLog(
-            of: patient.partition.id, from: peer, offsets, byteCountMax: byteCountMax,
+            of: damaged.partition.id, from: peer, offsets, byteCountMax: byteCountMax,
             withinMilliseconds: Self.answerMilliseconds
-        ) { [weak self, weak patient] answer in
-            guard let self, let patient, patients[patient.partition.id] === patient else { return }
-            guard shard.partitions[patient.partition.id] === patient.partition else {
-                patient.repair = nil
+        ) { [weak self, weak damaged] answer in
+            guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
+            guard shard.partitions[damaged.partition.id] === damaged.partition else {
+                damaged.repair = nil
                 return scheduleTurn(afterMilliseconds: 0)
             }
-            if case .success(let answer) = answer, peer == shard.image.partition(patient.partition.id)?.leader {
+            if case .success(let answer) = answer, peer == shard.image.partition(damaged.partition.id)?.leader {
                 // What it has just met it had not known.
-                patient.isLeaderWhole = answer.response.isWhole && answer.response.outcome != .damaged
+                damaged.isLeaderWhole = answer.response.isWhole && answer.response.outcome != .damaged
             }
-            patient.repair?.answered(RangeRepair.Answer(answer))
-            carryOn(patient)
+            damaged.repair?.answered(RangeRepair.Answer(answer))
+            carryOn(damaged)
         }
     }
 
-    private func mend(_ patient: Patient, with bytes: SharedBytes) {
-        guard let damage = patient.repair?.damage else { return }
+    private func mend(_ damaged: DamagedPartition, with bytes: SharedBytes) {
+        guard let damage = damaged.repair?.damage else { return }
         do throws(MendRefusal) {
-            let left = try patient.partition.withLog { log throws(MendRefusal) in
+            let left = try damaged.partition.withLog { log throws(MendRefusal) in
                 try log.mend(damage, with: bytes, on: shard.disk)
             }
             metrics.mendedByteCount += UInt64(bytes.count)
-            patient.told = patient.partition.log.damages
+            damaged.told = damaged.partition.log.damages
             if left == nil {
                 metrics.mendedCount += 1
-                shard.logger.notice("\(patient.partition.folder): offsets \(damage.offsets) are mended")
+                shard.logger.notice("\(damaged.partition.folder): offsets \(damage.offsets) are mended")
             }
-            patient.repair?.mended(left: left)
+            damaged.repair?.mended(left: left)
         } catch {
             shard.logger.error(
-                "\(patient.partition.folder): offsets \(damage.offsets) cannot be mended: \(error)", limitedBy: "mend")
+                "\(damaged.partition.folder): offsets \(damage.offsets) cannot be mended: \(error)", limitedBy: "mend")
             if case .log(let fault) = error { shard.noteFault(fault) }
             let isUnfit = if case .doesNotFit = error { true } else { false }
-            patient.repair?.refused(isUnfit: isUnfit)
+            damaged.repair?.refused(isUnfit: isUnfit)
         }
         // A turn of the loop between pieces: large damage must not hold up the shard.
-        shard.schedule(afterMilliseconds: 0) { [weak self, weak patient] in
-            if let self, let patient { carryOn(patient) }
+        shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
+            if let self, let damaged { carryOn(damaged) }
         }
     }
 }

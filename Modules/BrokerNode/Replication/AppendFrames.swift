@@ -140,11 +140,11 @@ extension Replicas.PartitionAnswer {
             outcome = .accepted
             logStartOffset = logStart
             (logEndOffset, durableEndOffset) = (logEnd, durableEnd)
-        case .diverged(let standing):
+        case .diverged(let status):
             outcome = .diverged
-            logStartOffset = standing.logStart
-            (logEndOffset, durableEndOffset) = (standing.logEnd, standing.durableEnd)
-            epoch = standing.lastEpoch
+            logStartOffset = status.logStart
+            (logEndOffset, durableEndOffset) = (status.logEnd, status.durableEnd)
+            epoch = status.lastEpoch
         case .fenced(let current):
             outcome = .fenced
             epoch = current
@@ -169,7 +169,7 @@ extension ReplicaAnswer {
                 logEnd: answer.logEndOffset, durableEnd: answer.durableEndOffset, logStart: answer.logStartOffset)
         case .diverged:
             self.answer = .diverged(
-                ReplicaStanding(
+                ReplicaStatus(
                     logStart: answer.logStartOffset, logEnd: answer.logEndOffset,
                     durableEnd: answer.durableEndOffset, lastEpoch: answer.epoch))
         case .fenced: self.answer = .fenced(current: answer.epoch)

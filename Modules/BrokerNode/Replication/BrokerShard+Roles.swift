@@ -36,13 +36,13 @@ extension BrokerShard {
         guard !partition.mustAskPeers || image.replicas.count == 1 else {
             // From now on an earlier leader has nothing to say here.
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
-            return catchUps.begin(partition)
+            return catchUpDriver.begin(partition)
         }
         // Nobody was there to be asked, or all have been.
         partition.mustAskPeers = false
         // Records of a later leader were taken over: the metadata of this broker is behind.
         guard partition.log.latestEpoch <= image.leaderEpoch else { return }
-        abdicate(partition, because: .notLeader)
+        stopLeading(partition, because: .notLeader)
         var replication = ReplicationSettings()
         replication.lagMillisecondsMax = limits.replicaLagMilliseconds
         replication.countsUnsynchronized = partition.settings.writeCaching
@@ -90,18 +90,18 @@ extension BrokerShard {
 
     /// Serves the followers' part in an epoch, whoever leads it.
     func follow(_ partition: Partition, in epoch: LeaderEpoch) {
-        abdicate(partition, because: .notLeader)
-        catchUps.forget(partition.id)
+        stopLeading(partition, because: .notLeader)
+        catchUpDriver.forget(partition.id)
         partition.follow(in: epoch)
     }
 
     /// Ends what a leader does: answers who waits, and lets groups and transactions go.
-    func abdicate(_ partition: Partition, because failure: ProduceFailure) {
+    func stopLeading(_ partition: Partition, because failure: ProduceFailure) {
         replicator.forget(partition.id)
-        if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.resign() }
-        lossLedgers.removeValue(forKey: partition.id)?.resign()
+        if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.stop() }
+        lossLedgers.removeValue(forKey: partition.id)?.stop()
         if partition.topic == TransactionStateTopic.name {
-            transactions.removeValue(forKey: partition.id.index)?.resign()
+            transactions.removeValue(forKey: partition.id.index)?.stop()
         }
         partition.failPending(failure)
         partition.wakeWatchers()
@@ -111,13 +111,13 @@ extension BrokerShard {
     private func coordinate(_ partition: Partition) {
         switch InternalTopic(rawValue: partition.topic) {
         case .consumerOffsets:
-            let shell = GroupShell(partition: partition, shard: self)
-            groups[partition.id.index] = shell
-            shell.load()
+            let coordinatorDriver = GroupCoordinatorDriver(partition: partition, shard: self)
+            groups[partition.id.index] = coordinatorDriver
+            coordinatorDriver.load()
         case .transactionState:
-            let shell = TransactionShell(partition: partition, shard: self)
-            transactions[partition.id.index] = shell
-            shell.load()
+            let coordinatorDriver = TransactionCoordinatorDriver(partition: partition, shard: self)
+            transactions[partition.id.index] = coordinatorDriver
+            coordinatorDriver.load()
         case .lossManifest:
             let ledger = LossLedger(partition: partition, shard: self)
             lossLedgers[partition.id] = ledger

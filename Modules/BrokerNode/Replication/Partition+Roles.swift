@@ -8,8 +8,8 @@ public import StorageEngine
 
 extension Partition {
     /// What the cores of replication ask about the log.
-    var standing: ReplicaStanding {
-        ReplicaStanding(
+    var status: ReplicaStatus {
+        ReplicaStatus(
             logStart: log.logStartOffset, logEnd: log.logEndOffset, durableEnd: safeOffset, lastEpoch: log.latestEpoch)
     }
 

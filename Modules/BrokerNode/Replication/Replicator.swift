@@ -314,11 +314,11 @@ package final class Replicator {
             connectLater(broker)
         case .answered(let id, let reply):
             guard let broker = brokers[id] else { return }
-            take(reply, from: broker)
+            handleReply(reply, from: broker)
         }
     }
 
-    private func take(_ payload: Payload, from broker: FollowingBroker) {
+    private func handleReply(_ payload: Payload, from broker: FollowingBroker) {
         let reply: Replicas.AppendFrameReply
         do throws(DecodeError) {
             reply = try payload.decoded()

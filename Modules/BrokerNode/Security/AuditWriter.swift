@@ -48,7 +48,7 @@ final class AuditWriter {
     private var lostCount = 0
     private var isSending = false
     private var retryMilliseconds = AuditWriter.retryMillisecondsMin
-    private let patience = DeadlineTimer()
+    private let waitTimer = DeadlineTimer()
     /// When nobody waits any longer.
     private var deadline = Instant.distantFuture
 
@@ -108,7 +108,7 @@ final class AuditWriter {
     // MARK: Waiting
 
     private func watch() {
-        patience.follow(waiters.isEmpty ? nil : deadline, on: shard) { [weak self] in self?.giveUpWaiting() }
+        waitTimer.follow(waiters.isEmpty ? nil : deadline, on: shard) { [weak self] in self?.giveUpWaiting() }
     }
 
     private func giveUpWaiting() {
@@ -130,7 +130,7 @@ final class AuditWriter {
             records.append(record.bytes)
             byteCount += record.bytes.count
         }
-        shard.keepAudit(records, of: chain.head.writer) { [weak self] isKept in
+        shard.appendAudit(records, of: chain.head.writer) { [weak self] isKept in
             self?.answered(isKept, records.count)
         }
     }
@@ -165,13 +165,13 @@ extension BrokerShard {
     /// Brings records to the leader of `__audit`, which is made when it is not there.
     ///
     /// - Parameter reply: Whether every in-sync replica has them.
-    fileprivate func keepAudit(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
+    fileprivate func appendAudit(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
         guard isRegistered else { return reply(false) }
-        guard let id = address(InternalTopic.audit.name, 0).id, let leader = image.partition(id)?.leader else {
+        guard let id = resolve(InternalTopic.audit.name, 0).id, let leader = image.partition(id)?.leader else {
             // The next attempt finds it.
             return command(EnsureInternalTopic(.audit)) { _ in reply(false) }
         }
-        guard leader != node.id else { return keepAuditHere(records, of: writer, reply: reply) }
+        guard leader != node.id else { return appendAuditHere(records, of: writer, reply: reply) }
         guard let calls = peerCalls, let endpoint = image.broker(leader)?.rpc else { return reply(false) }
         var request = Replicas.KeepAuditRequest()
         (request.writer, request.records) = (writer, records)
@@ -183,12 +183,14 @@ extension BrokerShard {
     }
 
     /// Appends records where this broker leads `__audit`.
-    func keepAuditHere(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
+    func appendAuditHere(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
         askLeaders(
-            [(id: address(InternalTopic.audit.name, 0).id, item: records)],
+            [(id: resolve(InternalTopic.audit.name, 0).id, item: records)],
             { shard, partition, records, reply in
                 let key = SharedBytes(writer)
-                shard.keep(records.map { (key, $0) }, codec: .zstd, in: partition) { reply(.success($0 == nil)) }
+                shard.appendInternal(records.map { (key, $0) }, codec: .zstd, in: partition) {
+                    reply(.success($0 == nil))
+                }
             },
             then: { (answers: [Result<Bool, ErrorCode>]) in reply((try? answers[0].get()) ?? false) })
     }
@@ -205,7 +207,7 @@ enum KeepAuditCall {
             return call.fail(RPCError(.invalidRequest, "the KeepAuditRequest does not decode: \(error)"))
         }
         guard !request.records.isEmpty else { return call.fail(RPCError(.invalidRequest, "the request has no record")) }
-        shards[call.loop.index].keepAuditHere(request.records, of: request.writer) { isKept in
+        shards[call.loop.index].appendAuditHere(request.records, of: request.writer) { isKept in
             call.respond(Payload(Replicas.KeepAuditResponse.with { $0.isKept = isKept }))
         }
     }

@@ -7,7 +7,7 @@ internal import Primitives
 /// An administrative request between its decoding and its answer, which waits until the audit has it.
 final class AuditedAct {
     fileprivate var parts: [AuditedPart] = []
-    fileprivate var isRehearsal = false
+    fileprivate var validateOnly = false
     fileprivate var isRoutine = false
     /// One for each part; nil before the handler has answered.
     private(set) fileprivate var codes: [Int16]?
@@ -31,14 +31,14 @@ extension BrokerShard {
             preconditionFailure("\(type(of: request)) is no AuditedRequest")
         }
         act.parts = request.auditedParts(in: image)
-        (act.isRehearsal, act.isRoutine) = (request.validateOnly, request.isRoutine)
+        (act.validateOnly, act.isRoutine) = (request.validateOnly, request.isRoutine)
     }
 
     /// Writes down what a request has brought about.
     ///
     /// - Parameter done: The client may be answered.
     func audit(_ act: AuditedAct, of request: RequestContext, then done: @escaping () -> Void) {
-        guard !act.isRehearsal, let codes = act.codes else { return done() }
+        guard !act.validateOnly, let codes = act.codes else { return done() }
         let ended = zip(act.parts, codes).compactMap { part, number -> AuditedEnd? in
             let code = ErrorCode(rawValue: number) ?? .unknownServerError
             // What the client may not do was told when it was refused.

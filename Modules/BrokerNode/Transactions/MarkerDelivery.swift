@@ -38,7 +38,7 @@ final class MarkerDelivery {
     func begin() {
         // A partition whose topic is gone needs no marker.
         let here = remaining.compactMap { partition in
-            shard.address(partition.topic, partition.partition.rawValue).id.map { (partition, $0) }
+            shard.resolve(partition.topic, partition.partition.rawValue).id.map { (partition, $0) }
         }
         remaining = here.map(\.0)
         guard !remaining.isEmpty else { return onDone() }

@@ -18,9 +18,11 @@ final class PendingVerification {
     /// The coordinator was busy, and is asked again.
     fileprivate(set) var isResting = false
     /// Until when it is.
-    fileprivate let patience: Instant
+    fileprivate let retryDeadline: Instant
 
-    fileprivate init(epoch: ProducerEpoch, patience: Instant) { (self.epoch, self.patience) = (epoch, patience) }
+    fileprivate init(epoch: ProducerEpoch, retryDeadline: Instant) {
+        (self.epoch, self.retryDeadline) = (epoch, retryDeadline)
+    }
 }
 
 /// Which producer's transaction a batch belongs to.
@@ -36,11 +38,11 @@ extension BrokerShard {
     /// How long a marker waits for acknowledgement by all.
     private static let markerMilliseconds: Int64 = 5_000
     /// How long a batch waits for a coordinator that is busy with the same producer, and between two questions.
-    private static let verificationPatienceMilliseconds: Int64 = 200
+    private static let verificationTimeoutMilliseconds: Int64 = 200
     private static let verificationPauseMilliseconds: Int64 = 10
 
     /// Takes a batch that is no ordinary one: the first of a transaction here waits until the coordinator has vouched for it.
-    func takeTransactional(
+    func appendTransactional(
         _ valid: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
         reply: @escaping ProduceReply
     ) {
@@ -78,7 +80,7 @@ extension BrokerShard {
             if pending.epoch > producer.epoch { return enter(.invalidProducerEpoch) }
         }
         let pending = PendingVerification(
-            epoch: producer.epoch, patience: now.advanced(byMilliseconds: Self.verificationPatienceMilliseconds))
+            epoch: producer.epoch, retryDeadline: now.advanced(byMilliseconds: Self.verificationTimeoutMilliseconds))
         pending.waiting.append(enter)
         partition.verifications[producer.id] = pending
         verify(producer, pending, in: partition)
@@ -96,7 +98,7 @@ extension BrokerShard {
         verifyTransaction(question) { [self] answers in
             let isCurrent = partition.verifications[producer.id] === pending
             let isSameLeader = partition.isLeader && partition.leaderEpoch == epoch
-            if answers.first == .concurrentTransactions, isCurrent, isSameLeader, now < pending.patience {
+            if answers.first == .concurrentTransactions, isCurrent, isSameLeader, now < pending.retryDeadline {
                 pending.isResting = true
                 schedule(afterMilliseconds: Self.verificationPauseMilliseconds) { [self] in
                     guard partition.verifications[producer.id] === pending else {
@@ -126,13 +128,17 @@ extension BrokerShard {
             return reply(.failure(.coordinator(.invalidRequest)))
         }
         if let failure = refusal(of: .all, by: partition) { return reply(.failure(failure)) }
-        let shell = groups[partition.id.index].flatMap { partition.topic == OffsetsTopic.name ? $0 : nil }
+        let coordinatorDriver = groups[partition.id.index].flatMap { partition.topic == OffsetsTopic.name ? $0 : nil }
         // What is being replayed would meet the marker twice, or miss it.
-        if let shell, !shell.isLoaded { return reply(.failure(.coordinator(.coordinatorLoadInProgress))) }
+        if let coordinatorDriver, !coordinatorDriver.isLoaded {
+            return reply(.failure(.coordinator(.coordinatorLoadInProgress)))
+        }
         let terms = AppendTerms(acks: .all, deadline: now.advanced(byMilliseconds: Self.markerMilliseconds))
         if !partition.hasStaged { markDirty(partition) }
         partition.append(marker, terms, at: wallClock) { result in
-            if case .success = result { shell?.transactionEnded(marker.producerID, committed: marker.committed) }
+            if case .success = result {
+                coordinatorDriver?.transactionEnded(marker.producerID, committed: marker.committed)
+            }
             reply(result.map { _ in })
         }
     }

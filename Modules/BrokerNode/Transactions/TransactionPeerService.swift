@@ -13,7 +13,7 @@ extension AdminService {
         service.raw(TransactionPeers.writeMarkers) { [shards] call in
             Self.serve(call) { (request: TransactionPeers.WriteMarkersRequest) in
                 let shard = shards[call.loop.index]
-                let partitions = request.partitions.map { shard.address($0.topic, $0.index.rawValue).id }
+                let partitions = request.partitions.map { shard.resolve($0.topic, $0.index.rawValue).id }
                 shard.writeMarkers(TransactionMarker(request), to: partitions) { codes in
                     var response = TransactionPeers.WriteMarkersResponse()
                     response.errorCodes = codes.map(\.rawValue)

@@ -24,14 +24,14 @@ extension BrokerShard {
     private func submit(
         _ request: TransactionRequest, to index: PartitionIndex, reply: @escaping (TransactionReply) -> Void
     ) {
-        guard let shell = transactions[index] else { return reply(request.refused(.notCoordinator)) }
+        guard let coordinatorDriver = transactions[index] else { return reply(request.refused(.notCoordinator)) }
         // The leader of a new partition may have heard of it earlier. A partition unknown here would get no marker at the end.
         if case .addPartitions(let content) = request,
-            !content.partitions.allSatisfy({ address($0.topic, $0.partition.rawValue).id != nil })
+            !content.partitions.allSatisfy({ resolve($0.topic, $0.partition.rawValue).id != nil })
         {
             return reply(request.refused(.coordinatorNotAvailable))
         }
-        shell.submit(request, reply: reply)
+        coordinatorDriver.submit(request, reply: reply)
     }
 
     /// The transactions of all coordinators of this broker, ascending by id; a refusal when one of them still loads.
@@ -49,12 +49,13 @@ extension BrokerShard {
         reply: @escaping (Result<[ListedTransaction], TransactionRefusal>) -> Void
     ) {
         guard !transactions.isEmpty else { return reply(.success([])) }
-        let shells = transactions.sorted { $0.key < $1.key }.map(\.value)
-        let gathering = Gathering<Result<[ListedTransaction], TransactionRefusal>>(count: shells.count) { parts in
+        let coordinatorDrivers = transactions.sorted { $0.key < $1.key }.map(\.value)
+        let gathering = Gathering<Result<[ListedTransaction], TransactionRefusal>>(count: coordinatorDrivers.count) {
+            parts in
             reply(Self.merged(parts))
         }
-        for (place, shell) in shells.enumerated() {
-            shell.submit(.list(request)) { answer in
+        for (place, coordinatorDriver) in coordinatorDrivers.enumerated() {
+            coordinatorDriver.submit(.list(request)) { answer in
                 guard case .list(let result) = answer else {
                     preconditionFailure("a list was answered with \(answer)")
                 }

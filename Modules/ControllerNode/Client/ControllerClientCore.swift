@@ -160,14 +160,14 @@ public struct ControllerClientCore: Sendable {
         switch event {
         case .timePassed: break
         case .itemReceived(let item, let attachment, let stream):
-            if stream == streamNumber, followed != nil { take(item, attachment, at: now, &effects) }
+            if stream == streamNumber, followed != nil { handleItem(item, attachment, at: now, &effects) }
         case .followEnded(let stream, let error):
             guard stream == streamNumber, followed != nil else { break }
             loseFollowed(at: now)
             doubtCluster(after: error, &effects)
         case .requested(let request, let ticket, let deadline):
             accept(Waiting(request: request, ticket: ticket, deadline: deadline), &effects)
-        case .answered(let result, let call): takeAnswer(result, call, at: now, &effects)
+        case .answered(let result, let call): handleAnswer(result, call, at: now, &effects)
         case .closed: return close(&effects)
         }
         advance(to: now, &effects)
@@ -265,7 +265,7 @@ public struct ControllerClientCore: Sendable {
         effects.append(.foreignCluster(foreignAnswer))
     }
 
-    private mutating func take(
+    private mutating func handleItem(
         _ item: Controller.MetadataItem, _ attachment: SharedBytes, at now: Instant, _ effects: inout [Effect]
     ) {
         heard = now
@@ -283,8 +283,8 @@ public struct ControllerClientCore: Sendable {
                 if item.term >= term, !item.voters.isEmpty { voters = item.voters.filter(\.isReachable) }
                 leaderlessSince = item.leader == nil ? leaderlessSince ?? now : nil
                 learn(item.leader, term: item.term, at: now, &effects)
-            case .snapshotPiece: try take(piece: item, attachment, &effects)
-            case .records: try take(records: attachment, item, &effects)
+            case .snapshotPiece: try receive(piece: item, attachment, &effects)
+            case .records: try receive(records: attachment, item, &effects)
             }
         } catch {
             effects.append(.report("controller \(followed?.place ?? "") sent what does not read: \(error)"))
@@ -318,7 +318,7 @@ public struct ControllerClientCore: Sendable {
         follow(at: now, &effects)
     }
 
-    private mutating func take(
+    private mutating func receive(
         piece item: Controller.MetadataItem, _ bytes: SharedBytes, _ effects: inout [Effect]
     ) throws(MetadataOpenError) {
         var assembly = snapshot ?? SnapshotAssembly(byteCount: item.byteCount)
@@ -335,7 +335,7 @@ public struct ControllerClientCore: Sendable {
         publish(delta, term: loaded.metadata.term, &effects)
     }
 
-    private mutating func take(
+    private mutating func receive(
         records bytes: SharedBytes, _ item: Controller.MetadataItem, _ effects: inout [Effect]
     ) throws(MetadataOpenError) {
         var recorder = MetadataDeltaRecorder(from: image ?? MetadataImage())
@@ -383,7 +383,7 @@ public struct ControllerClientCore: Sendable {
         waiting.removeFirst(count)
     }
 
-    private mutating func takeAnswer(
+    private mutating func handleAnswer(
         _ result: Result<LeaderResponse, RPCError>, _ call: UInt64, at now: Instant, _ effects: inout [Effect]
     ) {
         guard let called = called.removeValue(forKey: call) else { return }

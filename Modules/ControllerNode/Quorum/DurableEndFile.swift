@@ -52,7 +52,7 @@ struct DurableEndFile {
     }
 
     /// - Throws: What kept the file from becoming durable.
-    mutating func take(_ completion: DiskCompletion) throws(DiskFault) {
+    mutating func handle(_ completion: DiskCompletion) throws(DiskFault) {
         guard completion.ticket == ticket else { return }
         ticket = nil
         if case .failed(let fault) = completion.outcome { throw fault }

@@ -182,7 +182,7 @@ extension QuorumController {
     private func look(for broker: BrokerRecord) {
         speculation?.sessions.lookedFor(broker, at: time.now)
         knownDeadline = nil
-        port.knock(at: broker) { [weak self] in
+        port.probeListener(at: broker) { [weak self] in
             self?.speculation?.sessions.processEnded(broker.id, broker.epoch)
         }
     }
@@ -193,14 +193,14 @@ extension QuorumController {
 extension QuorumController {
     /// Does what an active controller does unasked: leaders go back to where they are preferred, draining brokers are
     /// emptied, replicas are evened out, internal topics grow with the cluster.
-    func keepUp() {
+    func runMaintenance() {
         guard isActive, var upkeep, upkeepDeadline <= time.now else { return }
         let settings = settings.overlaid(by: image, for: broker)
-        let chores = upkeep.due(on: image, settings: settings, at: time.now)
+        let tasks = upkeep.due(on: image, settings: settings, at: time.now)
         upkeepDeadline = upkeep.nextDeadline(settings: settings)
         self.upkeep = upkeep
-        for chore in chores {
-            switch chore {
+        for task in tasks {
+            switch task {
             case .rebalanceLeaders(let command): submit(command) { _ in }
             case .balance(let command): submit(command) { _ in }
             case .raiseInternalReplication(let command): submit(command) { _ in }
@@ -246,14 +246,14 @@ struct ProposalDraft {
             quorum: QuorumFeatures(
                 controller.voters, besides: controller.member.id, understanding: controller.port.peerFeatures))
         let decided = command.decide(state, &entropy)
-        take(decided)
+        include(decided)
         records += decided.records
         byteCount += decided.records.count * 64
         answers.append(decided.answer)
         if let contact = decided.contact { sessions.note(contact, at: controller.time.now) }
     }
 
-    private mutating func take(_ decided: DecidedCommand) {
+    private mutating func include(_ decided: DecidedCommand) {
         if let image = decided.image { return recorder.adopt(image, after: decided.records) }
         for record in decided.records {
             do throws(ReplayError) { try recorder.replay(record) } catch {

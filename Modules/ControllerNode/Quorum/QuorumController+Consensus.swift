@@ -18,7 +18,7 @@ extension QuorumController {
         case .send(let message): port.send(message)
         case .committed(let entries): commit(entries)
         case .becameLeader: lead()
-        case .steppedDown(let leader): resign(leader: leader)
+        case .steppedDown(let leader): becomeInactive(leader: leader)
         case .accepted(let ticket, let base, let end): accepted(ticket, base: base, end: end)
         case .refused(let ticket, let refusal): refused(ticket, refusal)
         case .readReady(let ticket, _): confirmed(ticket)
@@ -46,7 +46,7 @@ extension QuorumController {
 
     /// What was decided and is not committed may still be committed by the next leader, or not. What is committed has happened,
     /// also behind a confirmation that never came.
-    private func resign(leader: NodeID?) {
+    private func becomeInactive(leader: NodeID?) {
         speculation = nil
         upkeep = nil
         for flight in flights {

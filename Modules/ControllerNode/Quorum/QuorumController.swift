@@ -59,9 +59,9 @@ public final class QuorumController {
     static let leavingMilliseconds: Int64 = 5_000
     /// A deadline that is noticed so late says more about this process than about the others.
     static let holdUpMilliseconds: Int64 = 200
-    private static let patienceMilliseconds: Int64 = 100
-    private static let patiencePauseMilliseconds: Int64 = 1_000
-    private static let fencingPatienceMilliseconds: Int64 = 500
+    private static let graceMilliseconds: Int64 = 100
+    private static let gracePauseMilliseconds: Int64 = 1_000
+    private static let fencingTimeoutMilliseconds: Int64 = 500
 
     public let member: QuorumMember
     /// As given at start.
@@ -112,10 +112,10 @@ public final class QuorumController {
     var fencingNotBefore = Instant(nanoseconds: 0)
     var leavingNotBefore = Instant(nanoseconds: 0)
     /// After this controller was held up, time-outs wait until then for what has come meanwhile and was not read.
-    private var patientUntil = Instant(nanoseconds: 0)
+    private var graceEnd = Instant(nanoseconds: 0)
     /// Present while this controller is active.
     var upkeep: ControllerUpkeep?
-    /// When the next chore is due; a changed interval counts from there.
+    /// When the next task is due; a changed interval counts from there.
     var upkeepDeadline = Instant.distantFuture
     private var subscribers: [(MetadataPublication) -> Void] = []
     private var observers: [() -> Void] = []
@@ -201,7 +201,7 @@ public final class QuorumController {
 
     private func earliestDeadline() -> Instant {
         guard failure == nil else { return .distantFuture }
-        var deadline = min(max(core.nextDeadline, patientUntil), store.retryAt)
+        var deadline = min(max(core.nextDeadline, graceEnd), store.retryAt)
         if let speculation, !isFencing, let expiry = speculation.sessions.nextDeadline(on: image) {
             deadline = min(deadline, max(expiry, fencingNotBefore))
         }
@@ -278,16 +278,16 @@ public final class QuorumController {
     /// A long decision, or a process that was stopped: the others may have answered all the time. Once in a while only, so that a
     /// controller that is always late is replaced.
     private func wasHeldUp() {
-        guard time.now >= patientUntil.advanced(byMilliseconds: Self.patiencePauseMilliseconds) else { return }
-        patientUntil = time.now.advanced(byMilliseconds: Self.patienceMilliseconds)
+        guard time.now >= graceEnd.advanced(byMilliseconds: Self.gracePauseMilliseconds) else { return }
+        graceEnd = time.now.advanced(byMilliseconds: Self.graceMilliseconds)
         fencingNotBefore = max(
-            fencingNotBefore, time.now.advanced(byMilliseconds: Self.fencingPatienceMilliseconds))
+            fencingNotBefore, time.now.advanced(byMilliseconds: Self.fencingTimeoutMilliseconds))
     }
 
     /// One round; false when nothing was left to do.
     private func work() -> Bool {
         var didWork = false
-        if time.now >= max(core.nextDeadline, patientUntil) {
+        if time.now >= max(core.nextDeadline, graceEnd) {
             let deadline = core.nextDeadline
             step(.timePassed)
             didWork = core.nextDeadline != deadline
@@ -300,7 +300,7 @@ public final class QuorumController {
         if let fault = store.fault { return fail(.disk(fault)) }
         if advanceSnapshot(completions) { didWork = true }
         expireSessions()
-        keepUp()
+        runMaintenance()
         if isActive, hasWork {
             decideWaiting()
             didWork = true

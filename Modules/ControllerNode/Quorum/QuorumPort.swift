@@ -33,7 +33,7 @@ public protocol QuorumPort: AnyObject {
     /// Finds out whether the process of a broker has ended, which is so where its machine says that nobody listens.
     ///
     /// - Parameter done: Called if it has, on the thread of the controller. Who hangs or cannot be reached has not.
-    func knock(at broker: BrokerRecord, ifEnded done: @escaping () -> Void)
+    func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void)
 
     /// An observer with the address at which it says that it answers; nil where it has not said.
     func place(of observer: ReplicaKey) -> Voter?
@@ -49,7 +49,7 @@ extension QuorumPort {
 
     // Where there are no addresses, nobody is at a wrong one.
     public func look(for voter: Voter, _ done: @escaping (SubmitRefusal?) -> Void) { done(nil) }
-    public func knock(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {}
+    public func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {}
     public func place(of observer: ReplicaKey) -> Voter? { nil }
     public var peerFeatures: [NodeID: [FeatureRange]] { [:] }
 }

@@ -212,7 +212,7 @@ extension QuorumStore {
             let fault: DiskFault? = if case .failed(let fault) = completion.outcome { fault } else { nil }
             log.synchronizeCompleted(completion.ticket, fault: fault)
         }
-        do throws(DiskFault) { for completion in completions { try durableEnd.take(completion) } } catch {
+        do throws(DiskFault) { for completion in completions { try durableEnd.handle(completion) } } catch {
             fault = error
         }
         if full == nil || now >= retryAt { writePending(at: now, wallClock) }

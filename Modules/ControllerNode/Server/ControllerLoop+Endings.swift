@@ -9,9 +9,9 @@ internal import WireProtocol
 ///
 /// - SeeAlso: docs/decisions/0024-ended-processes.md
 extension ControllerLoop {
-    func knock(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
+    func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
         guard let endpoint = broker.rpc else { return }
-        knock(
+        probeListener(
             at: NetworkAddress(host: endpoint.host, port: Int(endpoint.port)), of: "broker \(broker.id)", ifEnded: done)
     }
 
@@ -26,18 +26,18 @@ extension ControllerLoop {
             guard let self else { return }
             controller.peerEnded(peer, at: time)
         }
-        knock(at: endpoint.address, of: "controller \(peer)", ifEnded: done)
+        probeListener(at: endpoint.address, of: "controller \(peer)", ifEnded: done)
         // Nothing else would look for it again.
-        knock(at: endpoint.address, of: "controller \(peer)", afterMilliseconds: 200, ifEnded: done)
+        probeListener(at: endpoint.address, of: "controller \(peer)", afterMilliseconds: 200, ifEnded: done)
     }
 
     /// - Parameter milliseconds: The system closes what a process had open one after the other.
-    private func knock(
+    private func probeListener(
         at address: NetworkAddress, of node: String, afterMilliseconds milliseconds: Int64 = 20,
         ifEnded done: @escaping () -> Void
     ) {
         loop.schedule(afterMilliseconds: milliseconds) { [weak self] in
-            self?.loop.knock(at: address) { [weak self] in
+            self?.loop.probeListener(at: address) { [weak self] in
                 guard let self, isServing else { return }
                 log.notice("\(node) has ended: nobody listens at \(address)", limitedBy: "ended-\(node)")
                 done()

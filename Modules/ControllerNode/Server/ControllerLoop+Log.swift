@@ -21,11 +21,11 @@ extension ControllerLoop {
             let broker = publication.image.broker(id)
             // One that has just registered is fenced until it has caught up, which is no news. Its epoch is the offset of that.
             if let broker, broker.isFenced, broker.epoch.rawValue >= last.rawValue { continue }
-            log.notice("broker \(id) \(Self.standing(of: broker))")
+            log.notice("broker \(id) \(Self.status(of: broker))")
         }
     }
 
-    private static func standing(of broker: BrokerRecord?) -> String {
+    private static func status(of broker: BrokerRecord?) -> String {
         guard let broker else { return "is forgotten" }
         if broker.isFenced { return "is fenced: it leads nothing" }
         if broker.isInControlledShutdown { return "is about to leave" }

@@ -127,7 +127,7 @@ public final class ControllerServer: Sendable {
                 ControllerStatus(
                     isActive: member.controller.isActive, leader: member.controller.leader?.id,
                     term: member.controller.term, nextOffset: member.controller.nextOffset,
-                    voterCount: member.controller.voters.count, cluster: member.controller.clusterStanding,
+                    voterCount: member.controller.voters.count, cluster: member.controller.clusterStatus,
                     failure: member.controller.failure, counters: member.controller.counters)
             }
         }
@@ -251,7 +251,7 @@ public struct ControllerStatus: Sendable {
     public let nextOffset: Offset
     public let voterCount: Int
     /// nil where this controller is not active.
-    public let cluster: ClusterStanding?
+    public let cluster: ClusterStatus?
     /// Why it is out of service; nil while it serves.
     public let failure: ControllerFailure?
     public let counters: MetadataCounters

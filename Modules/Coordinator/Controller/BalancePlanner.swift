@@ -76,7 +76,7 @@ extension BalancePlanner {
                     let target = bestTarget(for: id, replacing: place, in: replicas)
                 else { continue }
                 let move = Move(id: id, from: replicas, to: replicas.replacing(place, by: target))
-                take(move, because: .drains(broker.id))
+                addMove(move, because: .drains(broker.id))
             }
         }
     }
@@ -103,7 +103,7 @@ extension BalancePlanner {
             }
             guard let place, let target = bestTarget(for: id, replacing: place, in: replicas) else { continue }
             let move = Move(id: id, from: replicas, to: replicas.replacing(place, by: target))
-            if rackCount(move.to) > rackCount(move.from) { take(move, because: .spreadsRacks) }
+            if rackCount(move.to) > rackCount(move.from) { addMove(move, because: .spreadsRacks) }
         }
     }
 
@@ -140,7 +140,7 @@ extension BalancePlanner {
                         load(source, goal) > mean[goal], load(target, goal) < mean[goal]
                     else { break }
                     let (load, mean) = (whole(load(source, goal)), whole(mean[goal]))
-                    take(move, because: .evens(goal, over: source, onto: target, load: load, mean: mean))
+                    addMove(move, because: .evens(goal, over: source, onto: target, load: load, mean: mean))
                 }
                 if moves.count > before { return true }
             }
@@ -229,7 +229,7 @@ extension BalancePlanner {
         (partition.inSyncReplicas + partition.eligibleLeaderReplicas).contains { $0 != broker && image.isActive($0) }
     }
 
-    private mutating func take(_ move: Move, because reason: BalanceReason) {
+    private mutating func addMove(_ move: Move, because reason: BalanceReason) {
         let load = loads[move.id]
         for (place, broker) in move.from.enumerated() {
             brokers[broker]? -= BrokerLoad(of: load, at: place, in: move.from)

@@ -56,10 +56,10 @@ public struct BrokerSessions: Sendable, Equatable {
     private let timeoutMilliseconds: Int64
     private let heartbeatMilliseconds: Int64
     /// Since each was heard of last.
-    private var knocks: [NodeID: Knock] = [:]
+    private var probes: [NodeID: Probe] = [:]
 
     /// The last attempt to reach a broker that may have ended.
-    private struct Knock: Sendable, Equatable {
+    private struct Probe: Sendable, Equatable {
         var epoch: BrokerEpoch
         var at: Instant
         /// Its machine said that nobody listens there.
@@ -93,7 +93,7 @@ public struct BrokerSessions: Sendable, Equatable {
         session.isFull = contact.isFull
         session.replicaCountMax = contact.replicaCountMax
         sessions[contact.broker] = session
-        knocks[contact.broker] = nil
+        probes[contact.broker] = nil
     }
 
     /// Takes over who was heard of, from sessions that went with a decision that was not written.
@@ -103,7 +103,7 @@ public struct BrokerSessions: Sendable, Equatable {
             session.lastContact = max(session.lastContact, other.lastContact)
             if sessions[broker]?.epoch != other.epoch { session.departureOffset = nil }
             sessions[broker] = session
-            knocks[broker] = others.knocks[broker]
+            probes[broker] = others.probes[broker]
         }
     }
 
@@ -111,7 +111,7 @@ public struct BrokerSessions: Sendable, Equatable {
     public mutating func follow(_ image: MetadataImage) {
         if loads.count > image.partitionCount { loads = loads.filter { image.partition($0.key) != nil } }
         sessions = sessions.filter { image.broker($0.key)?.epoch == $0.value.epoch }
-        knocks = knocks.filter { image.broker($0.key)?.epoch == $0.value.epoch }
+        probes = probes.filter { image.broker($0.key)?.epoch == $0.value.epoch }
     }
 
     /// Whether this controller heard of this registration within the session time-out, and its process has not ended since.
@@ -128,35 +128,35 @@ public struct BrokerSessions: Sendable, Equatable {
 
     /// When a session ends, or a broker is to be looked for, unless it is heard of; nil when no broker is unfenced.
     public func nextDeadline(on image: MetadataImage) -> Instant? {
-        unfenced(image).map { min(sessionEnd(of: $0), knockDeadline(of: $0)) }.min()
+        unfenced(image).map { min(sessionEnd(of: $0), probeDeadline(of: $0)) }.min()
     }
 
     // MARK: Processes that have ended
 
     /// Brokers to look for where they answer RPC, because a heartbeat is missing; each again for every further one.
     public func missing(on image: MetadataImage, at now: Instant) -> [BrokerRecord] {
-        unfenced(image).filter { knockDeadline(of: $0) <= now }
+        unfenced(image).filter { probeDeadline(of: $0) <= now }
     }
 
     public mutating func lookedFor(_ broker: BrokerRecord, at now: Instant) {
         // What one attempt has found holds until the broker is heard of.
-        knocks[broker.id] = Knock(epoch: broker.epoch, at: now, isRefused: hasEnded(broker.id, broker.epoch))
+        probes[broker.id] = Probe(epoch: broker.epoch, at: now, isRefused: hasEnded(broker.id, broker.epoch))
     }
 
     /// Nobody listens where that broker did: its session is over, unless it was heard of since it was looked for.
     public mutating func processEnded(_ broker: NodeID, _ epoch: BrokerEpoch) {
-        if knocks[broker]?.epoch == epoch { knocks[broker]?.isRefused = true }
+        if probes[broker]?.epoch == epoch { probes[broker]?.isRefused = true }
     }
 
     private func hasEnded(_ broker: NodeID, _ epoch: BrokerEpoch) -> Bool {
-        knocks[broker].map { $0.isRefused && $0.epoch == epoch } ?? false
+        probes[broker].map { $0.isRefused && $0.epoch == epoch } ?? false
     }
 
     /// Half an interval after the heartbeat that is missing: one that is only late is not missing.
-    private func knockDeadline(of broker: BrokerRecord) -> Instant {
+    private func probeDeadline(of broker: BrokerRecord) -> Instant {
         guard broker.rpc != nil else { return .distantFuture }
         let contact = contact(with: broker).advanced(byMilliseconds: heartbeatMilliseconds / 2)
-        let last = knocks[broker.id].flatMap { $0.epoch == broker.epoch ? $0.at : nil }
+        let last = probes[broker.id].flatMap { $0.epoch == broker.epoch ? $0.at : nil }
         return max(contact, last ?? contact).advanced(byMilliseconds: heartbeatMilliseconds)
     }
 

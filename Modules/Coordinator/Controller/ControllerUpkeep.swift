@@ -4,7 +4,7 @@ public import Primitives
 
 /// What the active controller does unasked, and when: soft state that begins anew with every controller.
 public struct ControllerUpkeep: Sendable {
-    public enum Chore: Sendable {
+    public enum MaintenanceTask: Sendable {
         case rebalanceLeaders(RebalanceLeaders)
         case balance(BalanceStep)
         case raiseInternalReplication(RaiseInternalReplication)
@@ -13,32 +13,32 @@ public struct ControllerUpkeep: Sendable {
     private var lastLeaders: Instant
     private var lastBalance: Instant
 
-    /// - Parameter start: When the controller became active; the first chores are due one interval later.
+    /// - Parameter start: When the controller became active; the first tasks are due one interval later.
     public init(start: Instant) {
         lastLeaders = start
         lastBalance = start
     }
 
-    /// Chores that are due, which are to be submitted like any other command.
-    public mutating func due(on image: MetadataImage, settings: BrokerSettings, at now: Instant) -> [Chore] {
-        var chores: [Chore] = []
+    /// Tasks that are due, which are to be submitted like any other command.
+    public mutating func due(on image: MetadataImage, settings: BrokerSettings, at now: Instant) -> [MaintenanceTask] {
+        var tasks: [MaintenanceTask] = []
         if now >= leadersDeadline(settings) {
             lastLeaders = now
-            if settings[.autoLeaderRebalance] { chores.append(.rebalanceLeaders(RebalanceLeaders())) }
+            if settings[.autoLeaderRebalance] { tasks.append(.rebalanceLeaders(RebalanceLeaders())) }
         }
         if now >= balanceDeadline(settings) {
             lastBalance = now
-            chores.append(.raiseInternalReplication(RaiseInternalReplication()))
+            tasks.append(.raiseInternalReplication(RaiseInternalReplication()))
             let evens = settings[.balanceEnabled]
             if evens || image.brokers().contains(where: \.isDraining) {
                 let moveCountMax = settings[.balanceMovesMax]
-                chores.append(.balance(BalanceStep(moveCountMax: moveCountMax, evens: evens)))
+                tasks.append(.balance(BalanceStep(moveCountMax: moveCountMax, evens: evens)))
             }
         }
-        return chores
+        return tasks
     }
 
-    /// When the next chore is due.
+    /// When the next task is due.
     public func nextDeadline(settings: BrokerSettings) -> Instant {
         min(leadersDeadline(settings), balanceDeadline(settings))
     }

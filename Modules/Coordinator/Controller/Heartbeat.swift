@@ -3,7 +3,7 @@
 public import Primitives
 
 /// What a broker is to do after a heartbeat.
-public struct BrokerStanding: Hashable, Sendable, Codable {
+public struct BrokerStatus: Hashable, Sendable, Codable {
     /// It has replayed its own registration.
     public var isCaughtUp: Bool
     /// It leads nothing and clients are not told of it.
@@ -61,13 +61,13 @@ public struct BrokerHeartbeat: ControllerCommand {
         self.wantsShutdown = wantsShutdown
     }
 
-    public typealias Outcome = Result<BrokerStanding, BrokerHeartbeatRefusal>
+    public typealias Outcome = Result<BrokerStatus, BrokerHeartbeatRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         guard let known = state.image.broker(broker) else { return Decision(.failure(.unknownBroker(broker))) }
         guard known.epoch == epoch else { return Decision(.failure(.staleEpoch(current: known.epoch))) }
         guard state.image.allowsClusters else {
-            return standing(on: state, isFenced: known.isFenced, shouldShutDown: wantsShutdown)
+            return status(on: state, isFenced: known.isFenced, shouldShutDown: wantsShutdown)
         }
         if wantsShutdown { return depart(known, state) }
         var draft = Draft(state)
@@ -80,7 +80,7 @@ public struct BrokerHeartbeat: ControllerCommand {
             draft.relieve([broker], because: .clean)
         }
         let isFenced = draft.image.broker(broker)?.isFenced ?? true
-        return standing(on: state, isFenced: isFenced, shouldShutDown: false, draft)
+        return status(on: state, isFenced: isFenced, shouldShutDown: false, draft)
     }
 
     /// The offset of a registration is its epoch.
@@ -88,7 +88,7 @@ public struct BrokerHeartbeat: ControllerCommand {
 
     /// Leaderships go first; the broker goes when every other one has replayed that.
     private func depart(_ known: BrokerRecord, _ state: ControllerState) -> Decision<Outcome> {
-        guard !known.isFenced else { return standing(on: state, isFenced: true, shouldShutDown: true) }
+        guard !known.isFenced else { return status(on: state, isFenced: true, shouldShutDown: true) }
         var draft = Draft(state)
         if !known.isInControlledShutdown {
             draft.add(.brokerShutdownStarted(broker, epoch: epoch))
@@ -98,17 +98,17 @@ public struct BrokerHeartbeat: ControllerCommand {
             state.sessions.departureOffset(of: broker, epoch) ?? state.nextOffset + Int64(draft.records.count)
         let mayGo = state.sessions.haveReplayed(departure, on: state.image, besides: broker)
         if mayGo { draft.add(.brokerFencingChanged(broker, epoch: epoch, isFenced: true)) }
-        return standing(
+        return status(
             on: state, isFenced: mayGo, shouldShutDown: mayGo, draft, departure: departure)
     }
 
-    private func standing(
+    private func status(
         on state: ControllerState, isFenced: Bool, shouldShutDown: Bool, _ draft: Draft? = nil,
         departure: Offset? = nil
     ) -> Decision<Outcome> {
         let wantsLoads = !state.sessions.knowsLoads(of: broker, epoch) && loads?.beginsAnew != true
         let outcome = Outcome.success(
-            BrokerStanding(
+            BrokerStatus(
                 isCaughtUp: isCaughtUp, isFenced: isFenced, shouldShutDown: shouldShutDown,
                 wantsLoads: wantsLoads ? true : nil))
         let contact = BrokerContact(

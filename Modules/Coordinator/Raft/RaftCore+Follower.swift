@@ -47,7 +47,7 @@ extension RaftCore {
             let outcome = RaftAppendReply.Outcome.rejected(previous: append.previous.end, hint: hint)
             return send(.appendReply(RaftAppendReply(outcome: outcome, round: following.round)), to: leader)
         }
-        let hasAppended = take(entries)
+        let hasAppended = appendFromLeader(entries)
         following.matchedEnd = max(following.matchedEnd, entries.last?.end ?? previous.end)
         let known = min(append.commit, following.matchedEnd)
         if known > commit, log.term(at: known) != nil { commit = known }
@@ -74,7 +74,7 @@ extension RaftCore {
     /// Appends what is new, after cutting what another leader left and this one contradicts.
     ///
     /// - Returns: Whether anything was.
-    private mutating func take(_ entries: ArraySlice<RaftEntry>) -> Bool {
+    private mutating func appendFromLeader(_ entries: ArraySlice<RaftEntry>) -> Bool {
         let new = entries.drop { log.contains($0.position) }
         guard let first = new.first else { return false }
         if first.base < log.last.end {

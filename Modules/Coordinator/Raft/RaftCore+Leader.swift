@@ -99,7 +99,7 @@ extension RaftCore {
         leadership.heartbeatDeadline = now.advanced(byMilliseconds: limits.heartbeatIntervalMilliseconds)
         leadership.committedAtHeartbeats = (leadership.committedAtHeartbeats.latest, commit)
         guard hearsMajority else { return stepDown(to: nil) }
-        guard !holdsUpCommitted() else { return abdicate() }
+        guard !holdsUpCommitted() else { return stopLeading() }
         if let transfer = leadership.transfer, now >= transfer.deadline {
             leadership.transfer = nil
             output.append(.refused(transfer.ticket, .transferTimedOut))
@@ -173,7 +173,7 @@ extension RaftCore {
     }
 
     /// A leader that has removed itself, or whose disk does not keep up, leaves no gap.
-    mutating func abdicate() {
+    mutating func stopLeading() {
         if let key = heir(nil) { send(.timeoutNow, to: key) }
         stepDown(to: nil)
     }

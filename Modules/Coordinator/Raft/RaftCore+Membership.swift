@@ -119,14 +119,14 @@ extension RaftCore {
         guard leadership.isEstablished else { return }
         guard var change = leadership.change else {
             // Elected to finish its own removal.
-            guard isVoter || log.votersEnd > handedOut else { return abdicate() }
+            guard isVoter || log.votersEnd > handedOut else { return stopLeading() }
             return writeLearnedVoters()
         }
         if let end = change.awaitedEnd {
             guard handedOut >= end else { return }
             change.awaitedEnd = nil
             leadership.change = change
-            guard isVoter else { return abdicate() }
+            guard isVoter else { return stopLeading() }
         }
         guard hasCaughtUp(&change) else { return }
         guard let step = change.steps.first else {
@@ -162,8 +162,8 @@ extension RaftCore {
         if let replica = leadership.replicas.first(where: { $0.key == catchUp.key }),
             replica.durableEnd >= catchUp.roundEnd
         {
-            let patience = limits.electionTimeoutMilliseconds
-            if now <= catchUp.roundStart.advanced(byMilliseconds: patience) {
+            let timeout = limits.electionTimeoutMilliseconds
+            if now <= catchUp.roundStart.advanced(byMilliseconds: timeout) {
                 change.catchUp = nil
                 return true
             }

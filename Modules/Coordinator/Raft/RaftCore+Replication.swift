@@ -27,8 +27,8 @@ extension RaftCore {
         case .snapshot(let transfer):
             guard occasion == .heartbeat else { return }
             sendAppend(to: index, from: log.last.end)
-            let patience = limits.electionTimeoutMilliseconds
-            if now >= transfer.since.advanced(byMilliseconds: patience) { readChunk(for: index, transfer) }
+            let timeout = limits.electionTimeoutMilliseconds
+            if now >= transfer.since.advanced(byMilliseconds: timeout) { readChunk(for: index, transfer) }
         }
     }
 

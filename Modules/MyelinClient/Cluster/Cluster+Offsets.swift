@@ -56,7 +56,7 @@ extension Cluster {
                 let response = try await session(with: leader, lane).call(
                     Self.question(partitions, place, isolationLevel), newest: 7,
                     withinMilliseconds: deadline.remainingMilliseconds)
-                try Self.take(response, into: &found)
+                try Self.collect(response, into: &found)
             }
             return found
         }
@@ -82,7 +82,7 @@ extension Cluster {
         return request
     }
 
-    private static func take(
+    private static func collect(
         _ response: ListOffsetsResponse, into found: inout [TopicPartition: Offset]
     ) throws(ClientError) {
         for topic in response.topics {

@@ -149,9 +149,9 @@ public actor Consumer {
     }
 
     private func waitForArrival() async {
-        let patience = Int64(settings.fetchWaitMilliseconds)
+        let timeout = Int64(settings.fetchWaitMilliseconds)
         let alarm = Task {
-            try? await Task.sleep(for: .milliseconds(patience))
+            try? await Task.sleep(for: .milliseconds(timeout))
             if !Task.isCancelled { wake() }
         }
         await withCheckedContinuation { arrivalWaiter = $0 }
@@ -230,7 +230,7 @@ public actor Consumer {
                 fetchRequest(asked), newest: 12,
                 withinMilliseconds: Int64(settings.fetchWaitMilliseconds) + settings.requestMilliseconds)
             guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "broker \(broker)") }
-            return take(response, asked, number)
+            return handleFetched(response, asked, number)
         } catch {
             guard !error.isRetriable, error.reason != .timedOut else { return (partitions, error) }
             for partition in partitions where number == assignmentNumber { places[partition]?.isBusy = false }
@@ -262,14 +262,15 @@ public actor Consumer {
         return request
     }
 
-    private func take(_ response: FetchResponse, _ asked: [TopicPartition: Offset], _ number: Int) -> Refused? {
+    private func handleFetched(_ response: FetchResponse, _ asked: [TopicPartition: Offset], _ number: Int) -> Refused?
+    {
         guard number == assignmentNumber else { return nil }
         var refused: Refused?
         for topic in response.responses {
             for answer in topic.partitions {
                 let partition = TopicPartition(topic: topic.topic, partition: PartitionIndex(answer.partitionIndex))
                 guard let offset = asked[partition] else { continue }
-                guard let error = take(answer, of: partition, from: offset, number) else { continue }
+                guard let error = handleFetched(answer, of: partition, from: offset, number) else { continue }
                 refused = ((refused?.partitions ?? []) + [partition], error)
             }
         }
@@ -277,7 +278,7 @@ public actor Consumer {
     }
 
     /// - Returns: an error that may pass.
-    private func take(
+    private func handleFetched(
         _ answer: FetchResponse.PartitionData, of partition: TopicPartition, from offset: Offset, _ number: Int
     ) -> ClientError? {
         switch ErrorCode(rawValue: answer.errorCode) {
@@ -434,7 +435,7 @@ public actor Consumer {
                 let joined = try await retrying("joining group \(member.group)", until: deadline) {
                     () async throws(ClientError) in try await joining.join(through: cluster)
                 }
-                member.take(joined)
+                member.adopt(joined)
                 membership = member
                 mustJoin = false
                 takeAssignment(Dictionary(uniqueKeysWithValues: joined.assigned.map { ($0, Place()) }))

@@ -28,7 +28,7 @@ struct Membership {
         let assigned: [TopicPartition]
     }
 
-    mutating func take(_ joined: Joined) {
+    mutating func adopt(_ joined: Joined) {
         memberID = joined.memberID
         generation = joined.generation
     }
@@ -43,13 +43,13 @@ struct Membership {
 
     /// Joins and waits for the assignment. Other members may take as long as `pollMillisecondsMax` to come back.
     func join(through cluster: Cluster) async throws(ClientError) -> Joined {
-        let patience = Int64(settings.pollMillisecondsMax) + 5_000
+        let timeout = Int64(settings.pollMillisecondsMax) + 5_000
         var response = try await cluster.coordinator(of: .group(group), lane).call(
-            joinRequest(as: memberID), newest: 7, withinMilliseconds: patience)
+            joinRequest(as: memberID), newest: 7, withinMilliseconds: timeout)
         // The broker names a new member first and lets it in when it comes with the name (KIP-394).
         if ErrorCode(rawValue: response.errorCode) == .memberIDRequired {
             response = try await cluster.coordinator(of: .group(group), lane).call(
-                joinRequest(as: response.memberID), newest: 7, withinMilliseconds: patience)
+                joinRequest(as: response.memberID), newest: 7, withinMilliseconds: timeout)
         }
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
         var sync = SyncGroupRequest()
@@ -62,7 +62,7 @@ struct Membership {
             sync.assignments = try await assignments(for: response.members, through: cluster)
         }
         let synced = try await cluster.coordinator(of: .group(group), lane).call(
-            sync, newest: 5, withinMilliseconds: patience)
+            sync, newest: 5, withinMilliseconds: timeout)
         guard synced.errorCode == 0 else { throw ClientError(code: synced.errorCode, "group \(group)") }
         return Joined(
             memberID: response.memberID, generation: response.generationID,

@@ -31,7 +31,7 @@ public struct CompactionLimits: Equatable, Sendable {
 }
 
 /// How much of a log is compacted, and whether it is time to go on.
-public struct CompactionStanding: Hashable, Sendable {
+public struct CompactionStatus: Hashable, Sendable {
     /// First offset that no pass has met.
     public let firstDirty: Offset
     /// First offset that no pass may touch yet.

@@ -49,7 +49,7 @@ public struct LogCompaction: Sendable {
     private static let stepByteCount = 1 << 20
 
     init(
-        _ log: PartitionLog, _ standing: CompactionStanding, sources: [CompactionSource], aborted: [AbortedTransaction],
+        _ log: PartitionLog, _ status: CompactionStatus, sources: [CompactionSource], aborted: [AbortedTransaction],
         limits: CompactionLimits, secret: KeyHash.Secret, at now: Timestamp
     ) {
         folder = log.folder
@@ -58,13 +58,13 @@ public struct LogCompaction: Sendable {
         self.sources = sources
         self.aborted = aborted
         self.now = now
-        firstDirty = standing.firstDirty
-        end = standing.end
+        firstDirty = status.firstDirty
+        end = status.end
         producers = log.producers.lastOfEach
-        transactions = CleanedTransactions(aborted: aborted, from: standing.firstDirty)
+        transactions = CleanedTransactions(aborted: aborted, from: status.firstDirty)
         self.limits = limits
         self.secret = secret
-        sourceNumber = sources.firstIndex { $0.nextOffset > standing.firstDirty } ?? sources.count
+        sourceNumber = sources.firstIndex { $0.nextOffset > status.firstDirty } ?? sources.count
     }
 
     /// Base offset of the first segment that the pass reads.

@@ -10,13 +10,13 @@ extension PartitionLog {
     ///
     /// Only closed segments count that lie below `bound` and are old enough for `min.compaction.lag.ms`.
     /// - Parameter bound: The last stable offset.
-    public func compactionStanding(at now: Timestamp, below bound: Offset) -> CompactionStanding? {
-        compactionStanding(at: now, below: bound, through: .init(.max))
+    public func compactionStatus(at now: Timestamp, below bound: Offset) -> CompactionStatus? {
+        compactionStatus(at: now, below: bound, through: .init(.max))
     }
 
-    private func compactionStanding(
+    private func compactionStatus(
         at now: Timestamp, below bound: Offset, through last: Offset
-    ) -> CompactionStanding? {
+    ) -> CompactionStatus? {
         guard let settings = configuration.compaction else { return nil }
         let firstDirty = min(max(cleanedOffset, segments[0].baseOffset), writtenOffset)
         var end = segments[0].baseOffset
@@ -36,7 +36,7 @@ extension PartitionLog {
             }
         }
         let ratio = Double(dirtyByteCount) / Double(max(1, dirtyByteCount + cleanByteCount))
-        return CompactionStanding(
+        return CompactionStatus(
             firstDirty: min(firstDirty, end), end: end, cleanByteCount: cleanByteCount, dirtyByteCount: dirtyByteCount,
             isOverdue: isOverdue, isDue: dirtyByteCount > 0 && (isOverdue || ratio > settings.dirtyRatioMin))
     }
@@ -56,7 +56,7 @@ extension PartitionLog {
         return segments[segments.count - 2].nextOffset > checkpointOffset
     }
 
-    /// Plans a pass over what `compactionStanding` says; nil when nothing can be done.
+    /// Plans a pass over what `compactionStatus` says; nil when nothing can be done.
     ///
     /// - Parameters:
     ///   - bound: The last stable offset.
@@ -68,11 +68,11 @@ extension PartitionLog {
         secret: (UInt64, UInt64)
     ) throws(CompactionFault) -> LogCompaction? {
         guard case .open = state,
-            let standing = compactionStanding(at: now, below: bound, through: checkpointOffset),
-            standing.dirtyByteCount > 0
+            let status = compactionStatus(at: now, below: bound, through: checkpointOffset),
+            status.dirtyByteCount > 0
         else { return nil }
-        if let damage = damages.first(where: { $0.offsets.lowerBound < standing.end }) { throw .damaged(damage) }
-        let sources = segments.dropLast().filter { $0.nextOffset <= standing.end }.map {
+        if let damage = damages.first(where: { $0.offsets.lowerBound < status.end }) { throw .damaged(damage) }
+        let sources = segments.dropLast().filter { $0.nextOffset <= status.end }.map {
             CompactionSource(
                 baseOffset: $0.baseOffset, nextOffset: $0.nextOffset, byteCount: $0.byteCount,
                 firstAppend: $0.firstAppend)
@@ -80,7 +80,7 @@ extension PartitionLog {
         // The pass brings their bytes from the device into the page cache: readers check what they get.
         for number in sources.indices { segments[number].verified = VerifiedRanges() }
         return LogCompaction(
-            self, standing, sources: sources, aborted: aborted, limits: limits,
+            self, status, sources: sources, aborted: aborted, limits: limits,
             secret: KeyHash.Secret(first: secret.0, second: secret.1), at: now)
     }
 }

@@ -47,7 +47,7 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
         buffer.moveReaderIndex(forwardBy: scan.consumedByteCount)
         connection.noteRead(begunByteCount: buffer.readableBytes, completedSome: scan.consumedByteCount > 0)
         if buffer.readableBytes > 0 {
-            receiver.keep(buffer, frameByteCount: scan.nextFrameByteCount)
+            receiver.holdPartialFrame(buffer, frameByteCount: scan.nextFrameByteCount)
         } else {
             finishedBuffer = buffer
         }

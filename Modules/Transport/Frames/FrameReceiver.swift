@@ -55,7 +55,7 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     func readCompleted() { hasLentPartial = false }
 
     /// Keeps the beginning of a frame of `frameByteCount` bytes until the next read.
-    func keep(_ buffer: consuming ByteBuffer, frameByteCount: Int) {
+    func holdPartialFrame(_ buffer: consuming ByteBuffer, frameByteCount: Int) {
         partial = consume buffer
         self.frameByteCount = frameByteCount
     }

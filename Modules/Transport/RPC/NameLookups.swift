@@ -42,9 +42,9 @@ package final class NameLookups: Sendable {
 
     /// Tells `resolver` the addresses of `name`; at once, and without a lookup, where it is an address itself.
     func find(_ name: String, for resolver: NameResolver) {
-        if let address = try? SocketAddress(ipAddress: name, port: 0) { return resolver.take(.success([address])) }
+        if let address = try? SocketAddress(ipAddress: name, port: 0) { return resolver.complete(.success([address])) }
         if let found = late.withLock({ $0.removeValue(forKey: name) }), NIODeadline.now() - found.at < Self.lateness {
-            return resolver.take(.success(found.addresses))
+            return resolver.complete(.success(found.addresses))
         }
         let isRunning = waiting.withLock { waiting in
             let isRunning = waiting[name] != nil
@@ -66,7 +66,7 @@ package final class NameLookups: Sendable {
         let result: Result<[SocketAddress], any Error> = Result { try lookup(name) }
         let resolvers = waiting.withLock { waiting in waiting.removeValue(forKey: name) ?? [] }
         if resolvers.isEmpty, case .success(let found) = result { late.withLock { $0[name] = (found, .now()) } }
-        for resolver in resolvers { resolver.take(result) }
+        for resolver in resolvers { resolver.complete(result) }
     }
 
     /// Asks the system, which puts the best address first (RFC 6724). Blocks.
@@ -123,7 +123,7 @@ final class NameResolver: Resolver, Sendable {
     }
 
     /// Callable from anywhere.
-    func take(_ result: Result<[SocketAddress], any Error>) {
+    func complete(_ result: Result<[SocketAddress], any Error>) {
         found.completeWith(
             result.flatMap { addresses in
                 let allowed = addresses.filter { allows($0.ipAddress ?? "") }

@@ -96,14 +96,14 @@ final class RPCInbox: Sendable {
 
     func next() async throws(RPCError) -> Payload? {
         let result = await withTaskCancellationHandler {
-            await withCheckedContinuation { continuation in take(continuation) }
+            await withCheckedContinuation { continuation in resumeOrWait(continuation) }
         } onCancel: {
             finish(.failure(RPCError(.cancelled, "the reading task was cancelled")))
         }
         return try result.get()
     }
 
-    private func take(_ continuation: CheckedContinuation<Result<Payload?, RPCError>, Never>) {
+    private func resumeOrWait(_ continuation: CheckedContinuation<Result<Payload?, RPCError>, Never>) {
         let (result, granted): (Result<Payload?, RPCError>?, Int) = state.withLock { state in
             if state.head < state.items.count { return (.success(state.pop()), state.takeGrant(ifWorthAHop: true)) }
             if let end = state.end { return (end.map { nil }, 0) }

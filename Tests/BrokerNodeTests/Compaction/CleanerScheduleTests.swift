@@ -13,7 +13,7 @@ struct CleanerScheduleTests {
         CompactionCandidate(
             partition: PartitionID(topic: TopicID(high: 0, low: 1), index: PartitionIndex(index)), topic: "t",
             isInternal: isInternal,
-            standing: CompactionStanding(
+            status: CompactionStatus(
                 firstDirty: .zero, end: Offset(1), cleanByteCount: clean, dirtyByteCount: dirty, isOverdue: isOverdue,
                 isDue: true))
     }

@@ -128,7 +128,7 @@ struct RangeRepairTests {
     @Test("of two replicas that were in sync the one with the later epoch, then the longer log, has most")
     func stands() {
         let stands = [(2, 90), (3, 10), (3, 40)].map {
-            ReplicaStand(latestEpoch: LeaderEpoch(Int32($0.0)), logEnd: Offset(Int64($0.1)))
+            ReplicaLogEnd(latestEpoch: LeaderEpoch(Int32($0.0)), logEnd: Offset(Int64($0.1)))
         }
         #expect(stands.shuffled().sorted() == stands)
     }

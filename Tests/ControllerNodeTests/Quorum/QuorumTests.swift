@@ -288,7 +288,7 @@ struct QuorumTests {
         let world = try QuorumWorld(count: 3, settings: calm)
         #expect(world.register() != nil)
         world.run(milliseconds: 2_000)
-        #expect(world.knocks.count == 3, "once for each heartbeat that is missing")
+        #expect(world.probes.count == 3, "once for each heartbeat that is missing")
         #expect(world.active?.controller?.image.broker(NodeID(1))?.isFenced == false)
         world.endedBrokers = [NodeID(1)]
         let old = try #require(world.active?.id)
@@ -305,7 +305,7 @@ struct QuorumTests {
         controller.lostConnection(to: NodeID(1), at: world.time)
         controller.lostConnection(to: NodeID(9), at: world.time)
         world.run(milliseconds: 10)
-        #expect(world.knocks == [NodeID(1)])
+        #expect(world.probes == [NodeID(1)])
         #expect(controller.image.broker(NodeID(1))?.isFenced == false)
         world.endedBrokers = [NodeID(1)]
         controller.lostConnection(to: NodeID(1), at: world.time)

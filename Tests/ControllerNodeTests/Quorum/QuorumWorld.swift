@@ -19,7 +19,7 @@ final class QuorumWorld {
     /// Brokers whose machines say that nobody listens.
     var endedBrokers: Set<NodeID> = []
     /// Who was looked for, in order.
-    fileprivate(set) var knocks: [NodeID] = []
+    fileprivate(set) var probes: [NodeID] = []
     private var entropy: Entropy
     let settings: BrokerSettings
     var limits = RaftLimits()
@@ -48,8 +48,8 @@ final class QuorumWorld {
 
         func send(_ message: RaftMessage) { world.carry(message) }
 
-        func knock(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
-            world.knocks.append(broker.id)
+        func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
+            world.probes.append(broker.id)
             if world.endedBrokers.contains(broker.id) { done() }
         }
 
@@ -163,7 +163,7 @@ final class QuorumWorld {
         guard case .success(.success(let epoch))? = run(command) else { return nil }
         let heartbeat = BrokerHeartbeat(
             broker: NodeID(1), epoch: epoch, metadataOffset: active?.controller?.nextOffset ?? .zero)
-        guard case .success(.success(let standing))? = run(heartbeat), !standing.isFenced else { return nil }
+        guard case .success(.success(let status))? = run(heartbeat), !status.isFenced else { return nil }
         return epoch
     }
 

@@ -61,14 +61,15 @@ final class SimulatedBroker {
                 index: index, node: identity, limits: limits, disk: view, driver: lanes[index],
                 entropy: entropy.split(), logger: scene.log(of: process))
         }
-        let uplink = SimulatedUplink(process: process, quorum: scene.quorum) { [unowned self] body in
+        let controllerConnection = SimulatedControllerConnection(process: process, quorum: scene.quorum) {
+            [unowned self] body in
             round(on: BrokerShard.controllerShard) { _ in body() }
         }
         client = ControllerClient(
             bootstrap: scene.quorum.ids.prefix(world.options.voterCount).map {
                 Controller.ControllerEndpoint(.none, host: "controller", port: $0.rawValue)
-            }, clusterID: folder.clusterID, link: uplink, entropy: entropy.split(), report: { _ in })
-        uplink.client = client
+            }, clusterID: folder.clusterID, link: controllerConnection, entropy: entropy.split(), report: { _ in })
+        controllerConnection.client = client
         // Shards and their drivers hold each other.
         process.ended = { [weak self] in self?.letGo() }
     }
@@ -146,7 +147,7 @@ final class SimulatedBroker {
         let membership = Membership(shard: shard, registration: registration)
         self.membership = membership
         shard.membership = membership
-        membership.expelled = { [unowned self] refusal in scene.refused(self, refusal.description) }
+        membership.registrationRefused = { [unowned self] refusal in scene.refused(self, refusal.description) }
         membership.join(rpc: RPCEndpoint(host: "broker", port: UInt16(id.rawValue))) { [unowned self] result in
             switch result {
             case .success: joined(shard)

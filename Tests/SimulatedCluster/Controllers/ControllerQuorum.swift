@@ -65,7 +65,7 @@ final class ControllerQuorum {
     /// The others look for it when their connections are gone.
     private func ended(_ id: NodeID) {
         for other in running where other.controller.member.id != id {
-            network.knock(from: other.process, at: address(id)) { other.peerEnded(id) }
+            network.probeListener(from: other.process, at: address(id)) { other.peerEnded(id) }
         }
     }
 

@@ -86,8 +86,8 @@ final class SimulatedController: QuorumPort {
 
     func send(_ message: RaftMessage) { quorum.send(message) }
 
-    func knock(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
-        quorum.network.knock(from: process, at: NodeAddress(.broker, Int64(broker.id.rawValue))) { [self] in
+    func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {
+        quorum.network.probeListener(from: process, at: NodeAddress(.broker, Int64(broker.id.rawValue))) { [self] in
             done()
             turn()
         }

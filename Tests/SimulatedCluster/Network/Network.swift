@@ -141,7 +141,9 @@ package final class Network {
     }
 
     /// Runs `ended` at `process` if nobody lives at `target`, and both hear each other.
-    package func knock(from process: SimulatedProcess, at target: NodeAddress, ifEnded ended: @escaping () -> Void) {
+    package func probeListener(
+        from process: SimulatedProcess, at target: NodeAddress, ifEnded ended: @escaping () -> Void
+    ) {
         world.after(world.streams.network.tailed(world.options.latency)) { [self] in
             guard self.process(at: target) == nil, !isCut(process.address, target), !isCut(target, process.address)
             else { return }

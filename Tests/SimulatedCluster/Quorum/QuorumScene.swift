@@ -93,7 +93,7 @@ package final class QuorumScene: Scene {
     /// The others look for it when their connections are gone.
     private func ended(_ id: NodeID) {
         for other in voters.sorted(by: { $0.key < $1.key }).map(\.value) where other.process.isAlive {
-            network.knock(from: other.process, at: address(id)) { other.step(.peerEnded(id)) }
+            network.probeListener(from: other.process, at: address(id)) { other.step(.peerEnded(id)) }
         }
     }
 

@@ -32,7 +32,7 @@ extension ReplicaPartition {
             }
         }
         let now = broker.process.wallClock
-        guard log.compactionStanding(at: now, below: stableEnd)?.isDue == true, let aborted = abortedSoFar() else {
+        guard log.compactionStatus(at: now, below: stableEnd)?.isDue == true, let aborted = abortedSoFar() else {
             return
         }
         let limits = CompactionLimits(mapByteCountMax: broker.scene.cleaning.pick([100, 1000, 1 << 20]))

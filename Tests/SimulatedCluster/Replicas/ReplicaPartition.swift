@@ -107,8 +107,8 @@ final class ReplicaPartition {
     var epochs: LogEpochs { LogEpochs(log: log) }
     var isLeader: Bool { if case .leader = role { true } else { false } }
 
-    var standing: ReplicaStanding {
-        ReplicaStanding(
+    var status: ReplicaStatus {
+        ReplicaStatus(
             logStart: log.logStartOffset, logEnd: log.logEndOffset, durableEnd: log.durableOffset,
             lastEpoch: log.latestEpoch)
     }
@@ -126,7 +126,7 @@ final class ReplicaPartition {
         checker.began(leading: Int64(epoch.rawValue), at: broker.process.address, life: broker.process.life)
         role = .leader(
             LeaderReplica(
-                node: broker.id, leaderEpoch: epoch, assignment: assignment(image, ineligible), standing: standing,
+                node: broker.id, leaderEpoch: epoch, assignment: assignment(image, ineligible), status: status,
                 highWatermark: known, settings: settings, at: broker.process.now))
         if broker.scene.hasGroups(id) { host = GroupHost(partition: self, broker: broker) }
         if broker.scene.hasTransactions(id) { transactions = TransactionHost(partition: self, broker: broker) }
@@ -305,7 +305,7 @@ final class ReplicaPartition {
         defer { role = .follower(follower) }
         if header.leaderEpoch > epoch { epoch = header.leaderEpoch }
         while true {
-            switch follower.decide(on: header, standing: standing, epochs: LogEpochs(log: log)) {
+            switch follower.decide(on: header, status: status, epochs: LogEpochs(log: log)) {
             case .answer(let answer): return reply(answer)
             case .cut(let offset):
                 try log.truncateDiscarding(from: offset, on: disk)

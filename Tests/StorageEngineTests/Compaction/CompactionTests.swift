@@ -256,7 +256,7 @@ struct CompactionTests {
             pass.abandon(on: fixture.disk)
         }
         #expect(try fixture.records() == expected)
-        #expect(fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound)?.firstDirty == .zero)
+        #expect(fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound)?.firstDirty == .zero)
     }
 
     @Test("a follower that had half of what its leader compacted away takes the other half")
@@ -304,19 +304,19 @@ struct CompactionTests {
 }
 
 @Suite("when a partition log is compacted")
-struct CompactionStandingTests {
+struct CompactionStatusTests {
     @Test("by the share of bytes that no pass has met")
     func ratio() throws {
         var fixture = try CompactionFixture { $0.dirtyRatioMin = 0.6 }
         for number in 0..<30 { try fixture.put([("key \(number)", "value")]) }
         try fixture.roll()
-        let first = try #require(fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound))
+        let first = try #require(fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound))
         #expect(first.dirtyRatio == 1)
         #expect(first.isDue)
         try fixture.compact()
         for number in 0..<5 { try fixture.put([("key \(number)", "new")]) }
         try fixture.roll()
-        let second = try #require(fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound))
+        let second = try #require(fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound))
         #expect(second.dirtyRatio > 0 && second.dirtyRatio < 0.6)
         #expect(!second.isDue)
         #expect(second.firstDirty == Offset(30))
@@ -330,9 +330,9 @@ struct CompactionStandingTests {
         }
         try fixture.put([("a", "1")])
         try fixture.roll()
-        #expect(fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound)?.isDue == false)
+        #expect(fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound)?.isDue == false)
         let later = fixture.base.now.advanced(byMilliseconds: 1001)
-        #expect(fixture.log.compactionStanding(at: later, below: fixture.bound)?.isDue == true)
+        #expect(fixture.log.compactionStatus(at: later, below: fixture.bound)?.isDue == true)
     }
 
     @Test("not before min.compaction.lag.ms, nor at or above the last stable offset, nor beyond the checkpoint")
@@ -349,7 +349,7 @@ struct CompactionStandingTests {
         fixture.base.synchronize()
         fixture.base.now = fixture.base.now.advanced(byMilliseconds: 10_000)
         #expect(fixture.log.compactionNeedsCheckpoint == true)
-        let waiting = fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound)
+        let waiting = fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound)
         #expect(try #require(waiting).end > Offset(2))
         #expect(try fixture.compact() == false)
         try fixture.settle()
@@ -363,7 +363,7 @@ struct CompactionStandingTests {
         try fixture.put([("a", "1")])
         try fixture.roll()
         fixture.base.log.configuration.compaction = nil
-        #expect(fixture.log.compactionStanding(at: fixture.base.now, below: fixture.bound) == nil)
+        #expect(fixture.log.compactionStatus(at: fixture.base.now, below: fixture.bound) == nil)
         #expect(try fixture.compact() == false)
     }
 

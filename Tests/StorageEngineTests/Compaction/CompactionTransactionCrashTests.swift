@@ -130,9 +130,9 @@ struct TransactionalKeyedWorkload: CompactedWorkload {
         fixture.limits = CompactionLimits(mapByteCountMax: 1 << 20)
         try fixture.settle()
         try fixture.compactFully()
-        let standing = fixture.log.compactionStanding(
+        let status = fixture.log.compactionStatus(
             at: fixture.base.now, below: fixture.log.lastStableOffset(below: fixture.bound))
-        let end = standing?.firstDirty.rawValue ?? 0
+        let end = status?.firstDirty.rawValue ?? 0
         for record in try fixture.records() where record.offset < end {
             let isAborted = written[record.offset].map { isCommitted(record.offset, $0) == false } ?? true
             #expect(!isAborted, "\(context): \(record) below \(end)")

@@ -76,7 +76,7 @@ struct RPCConnectingTests {
     }
 
     @Test("only where the machine says that nobody listens has a process ended")
-    func knocks() async throws {
+    func probes() async throws {
         try await Bench.with(loops: 1) { bench in
             let full = try FullListener(host: 0x7f00_0001)
             let (loop, refusals) = (bench.group.loops[0], Counter())
@@ -86,7 +86,7 @@ struct RPCConnectingTests {
             ]
             loop.execute {
                 for (place, (host, port)) in places.enumerated() {
-                    loop.knock(at: NetworkAddress(host: host, port: port), withinMilliseconds: 100) {
+                    loop.probeListener(at: NetworkAddress(host: host, port: port), withinMilliseconds: 100) {
                         refusals.add(1 << place)
                     }
                 }

@@ -22,16 +22,16 @@ struct AccessAllow: ParsableCommand, NodeCommand {
 
     @OptionGroup var rules: RuleOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws { try rules.checkWhole() }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try await node.add(rules.entries(.allow), dryRun, outputOptions.output, in: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await node.add(rules.entries(.allow), validateOnly, outputOptions.output, in: context)
     }
 }
 
@@ -48,26 +48,26 @@ struct AccessDeny: ParsableCommand, NodeCommand {
 
     @OptionGroup var rules: RuleOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws { try rules.checkWhole() }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try await node.add(rules.entries(.deny), dryRun, outputOptions.output, in: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await node.add(rules.entries(.deny), validateOnly, outputOptions.output, in: context)
     }
 }
 
 extension NodeSession {
     fileprivate func add(
-        _ entries: [AccessControlEntry], _ isRehearsal: Bool, _ format: OutputFormat, in surroundings: Surroundings
+        _ entries: [AccessControlEntry], _ validateOnly: Bool, _ format: OutputFormat, in context: CommandEnvironment
     ) async throws {
-        try await client.alterAccess(adding: entries.map { Admin.AccessRule($0) }, validateOnly: isRehearsal)
-        try surroundings.show(
-            AccessChangeReport(entries: entries, verb: "added", isRehearsal: isRehearsal), as: format)
+        try await client.alterAccess(adding: entries.map { Admin.AccessRule($0) }, validateOnly: validateOnly)
+        try context.show(
+            AccessChangeReport(entries: entries, verb: "added", validateOnly: validateOnly), as: format)
     }
 }
 
@@ -76,17 +76,17 @@ struct AccessChangeReport: Report {
     let entries: [AccessControlEntry]
     /// `added` or `removed`.
     let verb: String
-    let isRehearsal: Bool
+    let validateOnly: Bool
 
     var document: Document {
         .fields([
-            .init("rules", .list(entries.map { Admin.AccessRule($0).document })), .init(verb, .bool(!isRehearsal)),
+            .init("rules", .list(entries.map { Admin.AccessRule($0).document })), .init(verb, .bool(!validateOnly)),
         ])
     }
 
     func lines(on terminal: Terminal) -> [String] {
         AccessRuleGroup.groups(of: entries).map { group in
-            "\(isRehearsal ? "would be " : "")\(verb): \(group.sentence)".printable
+            "\(validateOnly ? "would be " : "")\(verb): \(group.sentence)".printable
         }
     }
 }

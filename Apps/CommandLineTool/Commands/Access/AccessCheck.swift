@@ -31,7 +31,7 @@ struct AccessCheck: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let (policy, image) = try await node.client.accessControl()
         let checks = rules.entries(.allow).map { entry in
             let client = ClientIdentity(entry.principal, host: entry.host, listener: "")
@@ -39,8 +39,8 @@ struct AccessCheck: ParsableCommand, NodeCommand {
                 question: entry,
                 verdict: AccessVerdict(client, entry.operation, on: entry.pattern, policy, image))
         }
-        try surroundings.show(AccessCheckReport(checks: checks), as: outputOptions.output)
-        guard checks.allSatisfy(\.verdict.isAllowed) else { throw NotWell() }
+        try context.show(AccessCheckReport(checks: checks), as: outputOptions.output)
+        guard checks.allSatisfy(\.verdict.isAllowed) else { throw UnhealthyResult() }
     }
 }
 

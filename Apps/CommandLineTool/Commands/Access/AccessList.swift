@@ -22,7 +22,7 @@ struct AccessList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let answer = try await node.client.accessRules()
         let (principals, patterns) = (subjects.principals, resources.patterns)
         let rules = answer.rules.filter { rule in
@@ -30,10 +30,10 @@ struct AccessList: ParsableCommand, NodeCommand {
             return (principals.isEmpty || principals.contains(entry.principal))
                 && (patterns.isEmpty || patterns.contains { $0 == entry.pattern || $0.isDecided(by: entry.pattern) })
         }
-        try surroundings.show(
+        try context.show(
             AccessListReport(rules: rules, isEnforced: answer.isEnforced), as: outputOptions.output)
         if !answer.isEnforced {
-            surroundings.console.tell(
+            context.console.tell(
                 "the cluster does not heed access rules: everybody may do everything",
                 advice: ["Set authorizer.class.name to StandardAuthorizer on every node."])
         }

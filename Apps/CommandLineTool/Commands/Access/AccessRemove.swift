@@ -48,22 +48,22 @@ struct AccessRemove: ParsableCommand, NodeCommand {
         return filters
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let picked = try await node.client.alterAccess(removing: filters, validateOnly: true)
             .compactMap { AccessControlEntry($0) }
         guard !picked.isEmpty else {
             throw Failure("there is no such rule", advice: ["What there is: myelin acl list"])
         }
-        if !confirmation.dryRun {
-            let table = AccessRuleGroup.table(of: AccessRuleGroup.groups(of: picked)).lines(on: surroundings.terminal)
-            try surroundings.confirm(
-                (surroundings.terminal.isInteractive ? table : [])
+        if !confirmation.validateOnly {
+            let table = AccessRuleGroup.table(of: AccessRuleGroup.groups(of: picked)).lines(on: context.terminal)
+            try context.confirm(
+                (context.terminal.isInteractive ? table : [])
                     + ["This removes \(Units.count(Int64(picked.count), "access rule"))."],
                 "Remove \(picked.count == 1 ? "it" : "them")?", unless: confirmation.yes)
             try await node.client.alterAccess(removing: picked.map { Admin.AccessRule($0) })
         }
-        try surroundings.show(
-            AccessChangeReport(entries: picked, verb: "removed", isRehearsal: confirmation.dryRun),
+        try context.show(
+            AccessChangeReport(entries: picked, verb: "removed", validateOnly: confirmation.validateOnly),
             as: outputOptions.output)
     }
 }

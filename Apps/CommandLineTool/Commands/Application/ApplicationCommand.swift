@@ -48,21 +48,21 @@ struct ClientSettingsOptions: ParsableArguments {
 
     /// The password is in no later answer.
     fileprivate func show(
-        _ key: PortalKey, _ deed: String, as format: OutputFormat, in surroundings: Surroundings
+        _ key: PortalKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
     ) throws {
         let settings = key.clientConfig
         var fields: [Document.Field] = [.init("name", .text(key.name)), .init("principal", .text(key.principal))]
         guard let file else {
             guard format == .table else {
                 fields.append(.init("clientConfig", settings.document))
-                return try surroundings.show(Sentence("", .fields(fields)), as: format)
+                return try context.show(Sentence("", .fields(fields)), as: format)
             }
-            surroundings.console.note("\(deed) \(key.name); its password is shown this once".printable)
-            return try surroundings.console.write(Array(settings.text(as: form).utf8))
+            context.console.note("\(deed) \(key.name); its password is shown this once".printable)
+            return try context.console.write(Array(settings.text(as: form).utf8))
         }
         try settings.write(as: form, to: file)
         fields.append(.init("file", .text(file)))
-        try surroundings.show(
+        try context.show(
             Sentence("\(deed) \(key.name); what its client needs is in \(file)", .fields(fields)), as: format)
     }
 }
@@ -89,10 +89,10 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
         }
     }
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
         let key: PortalKey = try await portal.call(.create(name, in: application.environment.environment))
-        try settings.show(key, "created application", as: outputOptions.output, in: surroundings)
+        try settings.show(key, "created application", as: outputOptions.output, in: context)
     }
 }
 
@@ -132,10 +132,10 @@ struct ApplicationRotate: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let key: PortalKey = try await portal.call(
             PortalCall(.post, "applications", application.name, "key", query: application.environment.query))
-        try settings.show(key, "new password for", as: outputOptions.output, in: surroundings)
+        try settings.show(key, "new password for", as: outputOptions.output, in: context)
     }
 }
 
@@ -154,14 +154,14 @@ struct ApplicationRevoke: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let (name, query) = (application.name, application.environment.query)
         let revocation = Destruction(
             verb: "revoke", subject: "the password of \(name)", name: name,
             loss: "\(name) cannot log in any more until it gets a new password.",
             existing: PortalCall(.get, "applications", name, query: query),
             call: PortalCall(.delete, "applications", name, "key", query: query))
-        try await revocation.perform(confirmation, at: portal, as: outputOptions.output, in: surroundings)
+        try await revocation.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
 
@@ -182,13 +182,13 @@ struct ApplicationDelete: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let (name, query) = (application.name, application.environment.query)
         let deletion = Destruction(
             verb: "delete", subject: "application \(name)", name: name,
             loss: "This ends every login of \(name), and its access to topics of others.",
             existing: PortalCall(.get, "applications", name, query: query),
             call: PortalCall(.delete, "applications", name, query: query))
-        try await deletion.perform(confirmation, at: portal, as: outputOptions.output, in: surroundings)
+        try await deletion.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

@@ -18,13 +18,13 @@ struct ApplicationList: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var applications: [PortalApplication] = []
         let mine = tenant == nil ? try await portal.list("tenants", of: PortalTenant.self).map(\.name) : []
         for tenant in tenant.map({ [$0] }) ?? mine {
             applications += try await portal.list("tenants", tenant, "applications")
         }
-        try surroundings.show(ApplicationListReport(applications: applications), as: outputOptions.output)
+        try context.show(ApplicationListReport(applications: applications), as: outputOptions.output)
     }
 }
 

@@ -70,16 +70,16 @@ extension NodeSession {
 /// Prints records: a line for people, the record itself for programs.
 struct AuditPrinter {
     let output: OutputFormat
-    let surroundings: Surroundings
+    let context: CommandEnvironment
 
     func print(_ record: AuditRecord) throws {
-        let console = surroundings.console
+        let console = context.console
         switch output {
         case .table:
             guard let entry = record.entry else {
                 return try console.print("offset \(record.place): no entry of the audit")
             }
-            try console.print(entry.line(on: surroundings.terminal))
+            try console.print(entry.line(on: context.terminal))
         // Byte for byte, so that a copy can be verified.
         case .json: try console.write(record.bytes + [0x0a])
         case .yaml:

@@ -58,8 +58,8 @@ struct AuditSearch: ParsableCommand, NodeCommand {
     private static let delayMilliseconds: Int64 = 86_400_000
     private static let skewMilliseconds: Int64 = 60_000
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        let printer = AuditPrinter(output: outputOptions.output, surroundings: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let printer = AuditPrinter(output: outputOptions.output, context: context)
         let filter = AuditFilter(self, now: Date.timestamp)
         var count = 0
         try await node.readAudit(
@@ -70,7 +70,7 @@ struct AuditSearch: ParsableCommand, NodeCommand {
                 count += 1
                 try printer.print(record)
             })
-        if count == 0, outputOptions.output == .table { surroundings.console.tell("the audit has no such record") }
+        if count == 0, outputOptions.output == .table { context.console.tell("the audit has no such record") }
     }
 }
 

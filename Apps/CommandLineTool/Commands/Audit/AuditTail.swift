@@ -26,10 +26,10 @@ struct AuditTail: ParsableCommand, NodeCommand {
         if max < 0 { throw ValidationError("--max is \(max); 0 is the least") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        let printer = AuditPrinter(output: outputOptions.output, surroundings: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let printer = AuditPrinter(output: outputOptions.output, context: context)
         try await node.readAudit(
             from: max == 0 ? .latest : .countFromEnd(max), until: follow ? nil : .latest, { try printer.print($0) },
-            pause: { try surroundings.console.flush() })
+            pause: { try context.console.flush() })
     }
 }

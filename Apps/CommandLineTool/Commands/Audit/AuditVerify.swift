@@ -29,19 +29,19 @@ struct AuditVerify: ParsableCommand, ToolCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         var check = AuditCheck(missing: Set(known))
         if let file {
             try await check.read(InputReader(path: file))
         } else {
-            try await asking(connection, in: surroundings) { node in
+            try await asking(connection, in: context) { node in
                 try await node.readAudit(
-                    from: .earliest, until: .latest, beginning: { check.begin(hasBeginning: $0) }, { check.take($0) })
+                    from: .earliest, until: .latest, beginning: { check.begin(hasBeginning: $0) }, { check.check($0) })
             }
         }
         let report = AuditVerifyReport(check)
-        try surroundings.show(report, as: outputOptions.output)
-        if !report.isWell { throw NotWell() }
+        try context.show(report, as: outputOptions.output)
+        if !report.isWell { throw UnhealthyResult() }
     }
 }
 
@@ -59,7 +59,7 @@ private struct AuditCheck {
         verification = AuditVerification(hasBeginning: hasBeginning)
     }
 
-    mutating func take(_ record: AuditRecord) {
+    mutating func check(_ record: AuditRecord) {
         verification.take(record.entry, record.bytes, at: record.place)
         if !missing.isEmpty, let seal = AuditSeal.read(record.bytes) { missing.remove(seal.stated) }
     }
@@ -74,10 +74,10 @@ private struct AuditCheck {
         }
         while true {
             switch try await input.next() {
-            case .bytes(let bytes): for line in try lines.split(bytes) { take(record(line)) }
+            case .bytes(let bytes): for line in try lines.split(bytes) { check(record(line)) }
             case .idle: try Task.checkCancellation()
             case .end:
-                if let last = lines.finish(), !last.isEmpty { take(record(last)) }
+                if let last = lines.finish(), !last.isEmpty { check(record(last)) }
                 return
             }
         }

@@ -30,12 +30,12 @@ struct BenchTopicOptions: ParsableArguments {
     }
 
     /// The partitions of the topic, which is made when it is absent.
-    func prepare(_ node: NodeSession, _ surroundings: Surroundings) async throws -> [TopicPartition] {
+    func prepare(_ node: NodeSession, _ context: CommandEnvironment) async throws -> [TopicPartition] {
         if let found = try await node.client.describeTopics([topic]).first, found.error == nil {
             return found.partitions.map { TopicPartition(topic: topic, partition: $0.partition) }
         }
         let made = try await node.client.createTopic(topic, partitions: partitions)
-        surroundings.console.note(
+        context.console.note(
             "made topic \(topic) with \(Units.count(Int64(made.partitionCount), "partition")); when done: "
                 + node.connection.repeated(in: "myelin topic delete \(topic)"))
         return try await node.describe(topic).partitions.map { TopicPartition(topic: topic, partition: $0.partition) }

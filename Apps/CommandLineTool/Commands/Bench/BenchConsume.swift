@@ -33,13 +33,13 @@ struct BenchConsume: ParsableCommand, NodeCommand {
         if let max, max < 1 { throw ValidationError("--max is \(max); 1 is the least") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let description = try await node.describe(topic)
         let total = description.partitions.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) }
         guard total > 0 else {
             throw Failure("topic '\(topic)' is empty", advice: ["Fill it first: myelin bench produce --topic \(topic)"])
         }
-        let progress = Progress("bench consume", on: surroundings)
+        let progress = Progress("bench consume", on: context)
         defer { progress.finish() }
         let wanted = min(total, max ?? .max)
         let start = ContinuousClock.now
@@ -62,7 +62,7 @@ struct BenchConsume: ParsableCommand, NodeCommand {
         progress.finish()
         let report = BenchReport(
             name: "consume", topic: topic, recordCount: recordCount, byteCount: byteCount, elapsed: elapsed)
-        try surroundings.show(report, as: outputOptions.output)
+        try context.show(report, as: outputOptions.output)
     }
 
     private func makeConsumer(of partitions: [TopicPartition], _ client: MyelinClient) async throws -> Consumer {

@@ -36,12 +36,12 @@ struct BenchDisk: ParsableCommand, ToolCommand {
         if size.byteCount < 1 << 20 { throw ValidationError("--size is below 1 MiB") }
     }
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         var isDirectory: ObjCBool = false
         guard FileManager.default.fileExists(atPath: folder, isDirectory: &isDirectory), isDirectory.boolValue else {
             throw Failure("there is no folder \(folder)", advice: ["Make it, or name another with --folder."])
         }
-        let progress = Progress("bench disk", on: surroundings)
+        let progress = Progress("bench disk", on: context)
         defer { progress.finish() }
         do {
             let disk = try FileDisk.open(at: folder)
@@ -49,7 +49,7 @@ struct BenchDisk: ParsableCommand, ToolCommand {
             defer { bench.remove() }
             let report = try bench.run(for: .milliseconds(seconds.milliseconds), progress)
             progress.finish()
-            try surroundings.show(report, as: outputOptions.output)
+            try context.show(report, as: outputOptions.output)
         } catch let fault as DiskFault {
             let advice = fault.isOutOfSpace ? ["Free some space, or measure with a smaller --size."] : []
             throw Failure("\(folder): \(fault.operation) failed: \(systemText(fault.errno))", advice: advice)

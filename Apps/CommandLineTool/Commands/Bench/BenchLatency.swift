@@ -44,9 +44,9 @@ struct BenchLatency: ParsableCommand, NodeCommand {
         if acks == .none { throw ValidationError("--acks 0 has no acknowledgement to wait for") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        let partitions = try await topicOptions.prepare(node, surroundings)
-        let progress = Progress("bench latency", on: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let partitions = try await topicOptions.prepare(node, context)
+        let progress = Progress("bench latency", on: context)
         defer { progress.finish() }
         let run = LatencyRun(
             count: max(Int64(rate) * duration.milliseconds / 1000, 1), interval: 1_000_000_000 / Int64(rate),
@@ -68,7 +68,7 @@ struct BenchLatency: ParsableCommand, NodeCommand {
             }
         }
         progress.finish()
-        try surroundings.show(report(run, sent), as: outputOptions.output)
+        try context.show(report(run, sent), as: outputOptions.output)
     }
 
     /// Returns when everything that was acknowledged was also read, or when nothing came for a while.

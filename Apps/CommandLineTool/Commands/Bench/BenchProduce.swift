@@ -49,10 +49,10 @@ struct BenchProduce: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        _ = try await topicOptions.prepare(node, surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        _ = try await topicOptions.prepare(node, context)
         let values = makeValues()
-        let progress = Progress("bench produce", on: surroundings)
+        let progress = Progress("bench produce", on: context)
         defer { progress.finish() }
         let start = ContinuousClock.now
         let tally = try await RecordSender.with(node, settings) { sender in
@@ -64,7 +64,7 @@ struct BenchProduce: ParsableCommand, NodeCommand {
         }
         let elapsed = (ContinuousClock.now - start).nanoseconds
         progress.finish()
-        try surroundings.show(report(tally, elapsed), as: outputOptions.output)
+        try context.show(report(tally, elapsed), as: outputOptions.output)
     }
 
     private func report(_ tally: ProduceTally, _ elapsed: Int64) -> BenchReport {

@@ -31,7 +31,7 @@ struct CertsInit: ParsableCommand, ToolCommand {
         guard (1...64).contains(name.count) else { throw ValidationError("--name needs 1 to 64 characters") }
     }
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let path = folder.certificatePath(CertificateFolder.authorityName)
         guard force || !FileManager.default.fileExists(atPath: path) else {
@@ -42,7 +42,7 @@ struct CertsInit: ParsableCommand, ToolCommand {
         let now = Date()
         let authority = try CertificateAuthority(name: name, days: days, at: now)
         try folder.save(authority, at: now)
-        try surroundings.show(
+        try context.show(
             CertificateReport(
                 certificates: [folder.certificate(CertificateFolder.authorityName)],
                 advice: [

@@ -80,7 +80,7 @@ struct CertsIssue: ParsableCommand, ToolCommand {
         }
     }
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let path = folder.certificatePath(name)
         guard force || !FileManager.default.fileExists(atPath: path) else {
@@ -90,7 +90,7 @@ struct CertsIssue: ParsableCommand, ToolCommand {
         }
         let node = node.map { NodeName(cluster: cluster ?? "", role: $0) }
         try folder.issue(to: CertificateHolder(name: name, hosts: hosts, node: node), days: days)
-        try surroundings.show(
+        try context.show(
             CertificateReport(certificates: [folder.certificate(name)]), as: outputOptions.output)
     }
 }

@@ -31,7 +31,7 @@ struct CertsRenew: ParsableCommand, ToolCommand {
         if let days { try checkDays(days) }
     }
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let names = names.isEmpty ? try folder.names().filter { try folder.certificate($0).state.isEnding } : names
         // All names are right, or nothing is changed.
@@ -44,7 +44,7 @@ struct CertsRenew: ParsableCommand, ToolCommand {
                 try folder.issue(to: holder, days: days ?? 365, as: name)
             }
         }
-        try surroundings.show(
+        try context.show(
             CertificateReport(certificates: names.map { try folder.certificate($0) }), as: outputOptions.output)
     }
 }
@@ -75,7 +75,7 @@ struct CertsRevoke: ParsableCommand, ToolCommand {
         }
     }
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let now = Date()
         var revocations = try folder.revocations()
@@ -84,7 +84,7 @@ struct CertsRevoke: ParsableCommand, ToolCommand {
             if !revocations.contains(certificate) { try revocations.add(certificate, at: now) }
         }
         try folder.save(revocations, signedBy: folder.authority(), at: now)
-        try surroundings.show(
+        try context.show(
             CertificateReport(certificates: names.map { try folder.certificate($0) }), as: outputOptions.output)
     }
 }

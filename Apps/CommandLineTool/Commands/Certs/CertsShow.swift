@@ -22,7 +22,7 @@ struct CertsShow: ParsableCommand, ToolCommand {
     @OptionGroup var folderOptions: CertificateFolderOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let certificates = try (names.isEmpty ? folder.names() : names).map { try folder.certificate($0) }
         guard !certificates.isEmpty else {
@@ -30,7 +30,7 @@ struct CertsShow: ParsableCommand, ToolCommand {
                 "there is no certificate in \(folder.path)",
                 advice: ["Make an authority: myelin certs init --dir \(folder.path)", "Or name the folder: --dir"])
         }
-        try surroundings.show(CertificateReport(certificates: certificates), as: outputOptions.output)
-        guard certificates.allSatisfy(\.state.isWell) else { throw NotWell() }
+        try context.show(CertificateReport(certificates: certificates), as: outputOptions.output)
+        guard certificates.allSatisfy(\.state.isWell) else { throw UnhealthyResult() }
     }
 }

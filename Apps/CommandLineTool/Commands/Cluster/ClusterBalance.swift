@@ -36,27 +36,27 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
         if apply, status { throw ValidationError("Give one of --apply and --status") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         if status {
             let moves = try await node.client.partitionMoves()
-            return try surroundings.show(MoveStatusReport(moves: moves.moves), as: outputOptions.output)
+            return try context.show(MoveStatusReport(moves: moves.moves), as: outputOptions.output)
         }
         var plan = try await node.client.balance()
-        guard apply, !confirmation.dryRun, !plan.isBalanced else {
-            return try surroundings.show(BalanceReport(plan: plan), as: outputOptions.output)
+        guard apply, !confirmation.validateOnly, !plan.isBalanced else {
+            return try context.show(BalanceReport(plan: plan), as: outputOptions.output)
         }
         let bytes = plan.moves.reduce(0) { $0 + $1.byteCount }
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This makes \(Units.count(Int64(plan.moves.count), "move")) on \(node.address.text), copies about "
                     + "\(Units.bytes(bytes)), and elects \(Units.count(Int64(plan.electionCount), "preferred leader"))."
             ], "Balance the cluster?", unless: confirmation.yes)
         let total = Int64(plan.moves.count)
         plan = try await node.client.balance(validateOnly: false)
-        try surroundings.show(BalanceReport(plan: plan), as: outputOptions.output)
+        try context.show(BalanceReport(plan: plan), as: outputOptions.output)
         guard wait else { return }
-        let madeCount = try await untilBalanced(node, surroundings, total, begun: Int64(plan.moves.count))
-        if madeCount > 0 { surroundings.console.note("balanced after \(Units.count(madeCount, "move"))") }
+        let madeCount = try await untilBalanced(node, context, total, begun: Int64(plan.moves.count))
+        if madeCount > 0 { context.console.note("balanced after \(Units.count(madeCount, "move"))") }
     }
 
     /// - Parameters:
@@ -64,10 +64,10 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
     ///   - begun: Those of them that are under way.
     /// - Returns: How many moves were made.
     private func untilBalanced(
-        _ node: NodeSession, _ surroundings: Surroundings, _ total: Int64, begun: Int64
+        _ node: NodeSession, _ context: CommandEnvironment, _ total: Int64, begun: Int64
     ) async throws -> Int64 {
         var begun = begun
-        try await MoveWatch(node: node, surroundings: surroundings, label: "balancing").run { moves in
+        try await MoveWatch(node: node, context: context, label: "balancing").run { moves in
             var inMotion = Int64(moves.count)
             if moves.isEmpty {
                 // Only so many partitions move at a time: asking again begins the next ones.
@@ -75,7 +75,7 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
                 begun += inMotion
             }
             let all = max(total, begun)
-            return MoveWatch.Standing(
+            return MoveWatch.Status(
                 left: inMotion == 0 ? 0 : all - begun + inMotion, total: all, noun: "move", moves: moves)
         }
         return begun

@@ -32,13 +32,13 @@ struct BrokerList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
-        try surroundings.show(
+        try context.show(
             BrokerListReport(brokers: info.brokers, now: Date.timestamp), as: outputOptions.output)
         for broker in info.brokers {
             guard let error = broker.error, !broker.isFenced else { continue }
-            surroundings.console.note("myelin: broker \(broker.nodeID) did not answer: \(error.message.printable)")
+            context.console.note("myelin: broker \(broker.nodeID) did not answer: \(error.message.printable)")
         }
     }
 }
@@ -60,7 +60,7 @@ struct BrokerUnregister: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         try await node.client.unregisterBroker(id.node, validateOnly: true)
         let brokers = try await node.client.clusterInfo().brokers
         if brokers.contains(where: { $0.nodeID == id.node && $0.isRunning }) {
@@ -68,17 +68,17 @@ struct BrokerUnregister: ParsableCommand, NodeCommand {
                 "broker \(id.node) runs and would register again",
                 advice: ["Stop it first, then forget it with the same command."])
         }
-        if !confirmation.dryRun {
-            try surroundings.confirm(
+        if !confirmation.validateOnly {
+            try context.confirm(
                 ["This makes the cluster of \(node.address.text) forget broker \(id.node)."], "Forget the broker?",
                 unless: confirmation.yes)
             try await node.client.unregisterBroker(id.node)
         }
-        let verb = confirmation.dryRun ? "would forget" : "forgot"
-        try surroundings.show(
+        let verb = confirmation.validateOnly ? "would forget" : "forgot"
+        try context.show(
             Sentence(
                 "\(verb) broker \(id.node)",
-                ["brokerId": .integer(id.node.rawValue), "unregistered": .bool(!confirmation.dryRun)]),
+                ["brokerId": .integer(id.node.rawValue), "unregistered": .bool(!confirmation.validateOnly)]),
             as: outputOptions.output)
     }
 }

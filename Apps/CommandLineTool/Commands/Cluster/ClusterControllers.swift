@@ -32,21 +32,21 @@ struct ControllerList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
-        try surroundings.show(
+        try context.show(
             ControllerListReport(activeID: info.controllerID, controllers: info.controllers),
             as: outputOptions.output)
         guard info.controllerID.rawValue < 0 else { return }
         let silent = Self.silent(info.controllers.filter(\.isVoter))
         if silent.isEmpty {
-            surroundings.console.tell("the controllers run", advice: [connection.repeated(in: "myelin doctor quorum")])
+            context.console.tell("the controllers run", advice: [connection.repeated(in: "myelin doctor quorum")])
         } else {
-            surroundings.console.tell(
+            context.console.tell(
                 "no answer from \(silent.joined(separator: ", "))",
                 advice: ["More than half of the voters have to run: start them again."])
         }
-        throw NotWell()
+        throw UnhealthyResult()
     }
 
     /// Those at whose address nothing accepts a connection, as seen from here.
@@ -80,14 +80,14 @@ struct ControllerAdd: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let found = try VoterChangeOptions.address(address)
         let request = Admin.VoterChangeRequest.with {
             ($0.action, $0.nodeID, $0.directoryID) = (.add, id.node, change.directory ?? "")
             ($0.host, $0.port) = (found.host, Int32(found.port))
         }
         try await change.perform(
-            request, deed: "give controller \(id.node) at \(found) a vote", outputOptions, node, surroundings)
+            request, deed: "give controller \(id.node) at \(found) a vote", outputOptions, node, context)
     }
 }
 
@@ -109,12 +109,12 @@ struct ControllerRemove: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let request = Admin.VoterChangeRequest.with {
             ($0.action, $0.nodeID, $0.directoryID) = (.remove, id.node, change.directory ?? "")
         }
         try await change.perform(
-            request, deed: "take the vote of controller \(id.node)", outputOptions, node, surroundings)
+            request, deed: "take the vote of controller \(id.node)", outputOptions, node, context)
     }
 }
 
@@ -140,14 +140,14 @@ struct ControllerMove: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let found = try VoterChangeOptions.address(address)
         let request = Admin.VoterChangeRequest.with {
             ($0.action, $0.nodeID, $0.directoryID) = (.move, id.node, change.directory ?? "")
             ($0.host, $0.port) = (found.host, Int32(found.port))
         }
         try await change.perform(
-            request, deed: "look for controller \(id.node) at \(found)", outputOptions, node, surroundings)
+            request, deed: "look for controller \(id.node) at \(found)", outputOptions, node, context)
     }
 }
 
@@ -169,19 +169,19 @@ struct VoterChangeOptions: ParsableArguments {
     /// - Parameter deed: What stands behind "would".
     func perform(
         _ request: Admin.VoterChangeRequest, deed: String, _ output: OutputOptions, _ node: NodeSession,
-        _ surroundings: Surroundings
+        _ context: CommandEnvironment
     ) async throws {
-        var rehearsal = request
-        rehearsal.validateOnly = true
-        var controllers = try await node.client.changeVoters(rehearsal)
-        if confirmation.dryRun {
-            surroundings.console.note("would \(deed)".printable)
+        var validation = request
+        validation.validateOnly = true
+        var controllers = try await node.client.changeVoters(validation)
+        if confirmation.validateOnly {
+            context.console.note("would \(deed)".printable)
         } else {
-            try surroundings.confirm(["This would \(deed)."], "Change the quorum?", unless: confirmation.yes)
+            try context.confirm(["This would \(deed)."], "Change the quorum?", unless: confirmation.yes)
             controllers = try await node.client.changeVoters(request)
         }
         let active = controllers.first(where: \.isActive)?.nodeID ?? NodeID(-1)
-        try surroundings.show(ControllerListReport(activeID: active, controllers: controllers), as: output.output)
+        try context.show(ControllerListReport(activeID: active, controllers: controllers), as: output.output)
     }
 }
 

@@ -42,25 +42,25 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
         if throttle != nil, !wait { throw ValidationError("--throttle needs the waiting: leave --no-wait away") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        if undo { return try await end(node, surroundings) }
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        if undo { return try await end(node, context) }
         let plan = try await node.client.drainBroker(id.node, validateOnly: true)
         let work = "\(Units.count(Int64(plan.replicaCount), "replica")), \(plan.leaderCount) of them leaders"
-        if confirmation.dryRun {
-            return try surroundings.show(report("planned", plan), as: outputOptions.output)
+        if confirmation.validateOnly {
+            return try context.show(report("planned", plan), as: outputOptions.output)
         }
-        try surroundings.confirm(
+        try context.confirm(
             ["This moves \(work), away from broker \(id.node) of \(node.address.text)."], "Drain the broker?",
             unless: confirmation.yes)
         _ = try await node.client.drainBroker(id.node)
-        guard wait else { return try surroundings.show(report("draining", plan), as: outputOptions.output) }
+        guard wait else { return try context.show(report("draining", plan), as: outputOptions.output) }
         do {
-            try await untilEmpty(node, surroundings, Int64(plan.replicaCount))
+            try await untilEmpty(node, context, Int64(plan.replicaCount))
         } catch {
-            if Task.isCancelled { tellInterrupted(surroundings.console) }
+            if Task.isCancelled { tellInterrupted(context.console) }
             throw error
         }
-        try surroundings.show(report("drained", Admin.BrokerDrainResponse()), as: outputOptions.output)
+        try context.show(report("drained", Admin.BrokerDrainResponse()), as: outputOptions.output)
     }
 
     private func report(_ state: String, _ holdings: Admin.BrokerDrainResponse) -> DrainReport {
@@ -77,17 +77,17 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
                     ? [] : ["Take its throttle away: \(connection.repeated(in: "myelin partition move --watch"))"]))
     }
 
-    private func end(_ node: NodeSession, _ surroundings: Surroundings) async throws {
-        _ = try await node.client.drainBroker(id.node, undo: true, validateOnly: confirmation.dryRun)
-        let verb = confirmation.dryRun ? "would end" : "ended"
-        try surroundings.show(
+    private func end(_ node: NodeSession, _ context: CommandEnvironment) async throws {
+        _ = try await node.client.drainBroker(id.node, undo: true, validateOnly: confirmation.validateOnly)
+        let verb = confirmation.validateOnly ? "would end" : "ended"
+        try context.show(
             Sentence(
                 "\(verb) the drain of broker \(id.node): it may get partitions again",
                 ["brokerId": .integer(id.node.rawValue), "state": .text("active")]), as: outputOptions.output)
     }
 
-    private func untilEmpty(_ node: NodeSession, _ surroundings: Surroundings, _ total: Int64) async throws {
-        let watch = MoveWatch(node: node, surroundings: surroundings, label: "draining broker \(id.node)")
+    private func untilEmpty(_ node: NodeSession, _ context: CommandEnvironment, _ total: Int64) async throws {
+        let watch = MoveWatch(node: node, context: context, label: "draining broker \(id.node)")
         let bound = MoveThrottle(node: node)
         var throttled: Set<String> = []
         var idleCount = 0
@@ -108,7 +108,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
                 throttled.formUnion(begun.map(\.place))
             }
             idleCount = leaving.isEmpty ? idleCount + 1 : 0
-            return MoveWatch.Standing(
+            return MoveWatch.Status(
                 left: Int64(broker.replicaCount), total: max(total, Int64(broker.replicaCount)), noun: "replica",
                 moves: leaving, obstacle: idleCount > 4 ? "nothing moves: no broker that could take more has room" : nil
             )

@@ -33,25 +33,25 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let updates = set.map { assignment in
             Admin.FeatureUpdate.with { ($0.name, $0.level) = (assignment.key, Int32(assignment.value) ?? 0) }
         }
         guard !updates.isEmpty else {
             let features = try await node.client.clusterInfo().features
-            return try surroundings.show(FeatureListReport(features: features), as: outputOptions.output)
+            return try context.show(FeatureListReport(features: features), as: outputOptions.output)
         }
         var features = try await node.client.updateFeatures(
             updates, allowsDowngrade: allowDowngrade, validateOnly: true)
         let list = set.map { "\($0.key) to level \($0.value)" }.joined(separator: ", ")
-        if confirmation.dryRun {
-            surroundings.console.note("would set \(list)".printable)
+        if confirmation.validateOnly {
+            context.console.note("would set \(list)".printable)
         } else {
-            try surroundings.confirm(
+            try context.confirm(
                 ["This sets \(list), for every node of the cluster."], "Change the levels?", unless: confirmation.yes)
             features = try await node.client.updateFeatures(updates, allowsDowngrade: allowDowngrade)
         }
-        try surroundings.show(FeatureListReport(features: features), as: outputOptions.output)
+        try context.show(FeatureListReport(features: features), as: outputOptions.output)
     }
 }
 

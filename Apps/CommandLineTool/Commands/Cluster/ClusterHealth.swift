@@ -20,13 +20,13 @@ struct ClusterHealth: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var health = try await node.client.health()
         for index in health.checks.indices {
             health.checks[index].remedy = connection.repeated(in: health.checks[index].remedy)
         }
-        try surroundings.show(HealthReport(health: health), as: outputOptions.output)
-        if health.status == .unhealthy { throw NotWell() }
+        try context.show(HealthReport(health: health), as: outputOptions.output)
+        if health.status == .unhealthy { throw UnhealthyResult() }
     }
 }
 

@@ -18,9 +18,9 @@ struct ClusterInfo: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
-        try surroundings.show(ClusterInfoReport(info: info, now: Date.timestamp), as: outputOptions.output)
+        try context.show(ClusterInfoReport(info: info, now: Date.timestamp), as: outputOptions.output)
     }
 }
 

@@ -21,8 +21,8 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
     @OptionGroup var resourceOptions: ConfigResourceOptions
     @OptionGroup var changes: ConfigChangeOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -36,36 +36,36 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         guard let resource = resourceOptions.resource else { return }
         let alteration = Admin.ConfigResourceAlteration.with {
             ($0.resource, $0.alterations) = (resource, changes.alterations)
         }
-        let outcomes = try await node.client.alterConfigs([alteration], validateOnly: dryRun)
+        let outcomes = try await node.client.alterConfigs([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(
             outcomes: outcomes, listName: "resources",
             line: {
-                "\(dryRun ? "would change" : "changed") \($0.resource.shown): "
+                "\(validateOnly ? "would change" : "changed") \($0.resource.shown): "
                     + changes.summaries.joined(separator: ", ")
             },
             fields: {
                 [
                     .init("resource", $0.resource.document),
-                    .init("changed", .bool($0.error == nil && !dryRun)),
+                    .init("changed", .bool($0.error == nil && !validateOnly)),
                 ]
             })
-        warn(about: resource, in: surroundings)
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { $0.resource.subject }
+        warn(about: resource, in: context)
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { $0.resource.subject }
     }
 
     /// Partitions move between brokers, and with them what one broker alone was told.
-    private func warn(about resource: Admin.ConfigResource, in surroundings: Surroundings) {
+    private func warn(about resource: Admin.ConfigResource, in context: CommandEnvironment) {
         guard resource.type == .broker, !resource.name.isEmpty else { return }
         for alteration in changes.alterations where alteration.operation != .delete {
             guard let definition = SettingsTable.broker[alteration.name], definition.scope == .clusterWide else {
                 continue
             }
-            surroundings.console.tell(
+            context.console.tell(
                 definition.effect == .onControllers
                     ? "\(definition.name) changes nothing on one broker: the controllers decide by theirs"
                     : "\(definition.name) is cluster-wide: with a value for \(resource.shown) alone, partitions differ by broker",

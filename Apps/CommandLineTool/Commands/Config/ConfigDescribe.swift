@@ -35,11 +35,11 @@ struct ConfigDescribe: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         guard let resource = resourceOptions.resource else { return }
         let descriptions = try await node.client.describeConfigs([resource], names: keys, includingSynonyms: true)
         let report = ConfigDescriptionReport(descriptions: descriptions, showsAll: all || !keys.isEmpty)
-        try await node.show(descriptions, report, as: outputOptions.output, in: surroundings) { $0.resource.subject }
+        try await node.show(descriptions, report, as: outputOptions.output, in: context) { $0.resource.subject }
     }
 }
 

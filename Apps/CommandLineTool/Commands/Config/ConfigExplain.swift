@@ -30,18 +30,18 @@ struct ConfigExplain: ParsableCommand, ToolCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let meaning = try SettingMeaning(of: key, owner: resourceOptions.owner)
         // Only a broker's setting has a value when none is named; of others the meaning can be told.
         let resource = resourceOptions.resource ?? (meaning.owner == .broker ? Admin.ConfigResource() : nil)
         guard !offline, let resource else {
             let report = SettingReport(meaning: meaning, entry: nil, connection: connection)
-            return try surroundings.show(report, as: outputOptions.output)
+            return try context.show(report, as: outputOptions.output)
         }
-        try await asking(connection, in: surroundings) { node in
+        try await asking(connection, in: context) { node in
             let entry = try await explain(resource, on: node)
             let report = SettingReport(meaning: meaning, entry: entry, connection: connection)
-            try surroundings.show(report, as: outputOptions.output)
+            try context.show(report, as: outputOptions.output)
         }
     }
 

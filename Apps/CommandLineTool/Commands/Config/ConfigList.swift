@@ -23,13 +23,13 @@ struct ConfigList: ParsableCommand, ToolCommand {
 
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
+    func run(in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
         let owners = kind.map { [$0] } ?? [.topic, .broker, .clientMetrics]
         let meanings = owners.flatMap { owner in
             owner.table.definitions.map { SettingMeaning(definition: $0, owner: owner) }
         }.filter { meaning in wanted.isEmpty || wanted.contains { $0.matches(meaning.definition.name) } }
-        try surroundings.show(SettingListReport(meanings: meanings), as: outputOptions.output)
+        try context.show(SettingListReport(meanings: meanings), as: outputOptions.output)
     }
 }
 

@@ -53,25 +53,25 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
         }
     }
 
-    func run(in surroundings: Surroundings) async throws {
-        var file = try ProfileFile.load(from: surroundings.profilePath)
+    func run(in context: CommandEnvironment) async throws {
+        var file = try ProfileFile.load(from: context.profilePath)
         var given = loginOptions.given
         // Commands run in other folders, too.
         func absolute(_ path: String) -> String { URL(filePath: path).path }
         given.ca = given.ca.map { $0 == Login.systemAuthorities ? $0 : absolute($0) }
         given.certificate = given.certificate.map(absolute)
         (given.passwordFile, given.mechanism) = (passwordFile.map(absolute), mechanism)
-        if storePassword { given.password = try password(in: surroundings) }
+        if storePassword { given.password = try password(in: context) }
         var profile = file[name] ?? Profile(name: name, cluster: address)
         (profile.cluster, profile.login) = (address, given.completed(by: profile.login))
         // Wrong files are told now, not at the first command.
         _ = try profile.login.tls()
         file.put(profile)
         if use || file.current == nil { file.current = name }
-        try file.save(to: surroundings.profilePath)
+        try file.save(to: context.profilePath)
         let isCurrent = file.current == name
-        if use { warnOfVariable(surroundings) }
-        try surroundings.show(
+        if use { warnOfVariable(context) }
+        try context.show(
             Sentence(
                 "profile \(name) is \(address)\(isCurrent ? ", and current" : "")",
                 ["name": .text(name), "cluster": .text(address), "isCurrent": .bool(isCurrent)]),
@@ -80,8 +80,8 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
 }
 
 extension ProfileAdd {
-    fileprivate func password(in surroundings: Surroundings) throws -> String {
-        if let password = try surroundings.askSecret("Password of \(loginOptions.login ?? "the user")") {
+    fileprivate func password(in context: CommandEnvironment) throws -> String {
+        if let password = try context.askSecret("Password of \(loginOptions.login ?? "the user")") {
             return password
         }
         throw Failure.usage("nobody can be asked for a password here", advice: ["Name a file: --password-file FILE"])
@@ -89,9 +89,9 @@ extension ProfileAdd {
 }
 
 /// The current profile changes nothing while the variable is set, and the next command would go to the other cluster.
-private func warnOfVariable(_ surroundings: Surroundings) {
-    guard let cluster = surroundings.environment["MYELIN_CLUSTER"], !cluster.isEmpty else { return }
-    surroundings.console.tell(
+private func warnOfVariable(_ context: CommandEnvironment) {
+    guard let cluster = context.environment["MYELIN_CLUSTER"], !cluster.isEmpty else { return }
+    context.console.tell(
         "MYELIN_CLUSTER is set and comes before any profile: commands still go to \(cluster)",
         advice: ["Remove it: unset MYELIN_CLUSTER"])
 }
@@ -109,13 +109,13 @@ struct ProfileUse: ParsableCommand, ToolCommand {
 
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        var file = try ProfileFile.load(from: surroundings.profilePath)
+    func run(in context: CommandEnvironment) async throws {
+        var file = try ProfileFile.load(from: context.profilePath)
         guard let profile = file[name] else { throw file.unknown(name) }
         file.current = name
-        try file.save(to: surroundings.profilePath)
-        warnOfVariable(surroundings)
-        try surroundings.show(
+        try file.save(to: context.profilePath)
+        warnOfVariable(context)
+        try context.show(
             Sentence(
                 "current profile is \(name), \(profile.cluster)",
                 ["name": .text(name), "cluster": .text(profile.cluster), "isCurrent": true]),
@@ -133,9 +133,9 @@ struct ProfileList: ParsableCommand, ToolCommand {
 
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let file = try ProfileFile.load(from: surroundings.profilePath)
-        try surroundings.show(ProfileListReport(file: file), as: outputOptions.output)
+    func run(in context: CommandEnvironment) async throws {
+        let file = try ProfileFile.load(from: context.profilePath)
+        try context.show(ProfileListReport(file: file), as: outputOptions.output)
     }
 }
 
@@ -152,12 +152,12 @@ struct ProfileRemove: ParsableCommand, ToolCommand {
 
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        var file = try ProfileFile.load(from: surroundings.profilePath)
+    func run(in context: CommandEnvironment) async throws {
+        var file = try ProfileFile.load(from: context.profilePath)
         guard file[name] != nil else { throw file.unknown(name) }
         file.remove(name)
-        try file.save(to: surroundings.profilePath)
-        try surroundings.show(
+        try file.save(to: context.profilePath)
+        try context.show(
             Sentence("removed profile \(name)", ["name": .text(name), "removed": true]), as: outputOptions.output)
     }
 }

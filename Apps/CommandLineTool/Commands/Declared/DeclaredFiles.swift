@@ -7,9 +7,9 @@ import Yams
 struct DeclaredFiles {
     private static let endings = ["yaml", "yml"]
 
-    private let surroundings: Surroundings
+    private let context: CommandEnvironment
 
-    init(in surroundings: Surroundings) { self.surroundings = surroundings }
+    init(in context: CommandEnvironment) { self.context = context }
 
     /// All documents that are not empty.
     ///
@@ -39,7 +39,7 @@ struct DeclaredFiles {
     private func read(_ path: String) throws -> [UInt8] {
         do {
             // Also what a shell gives for <(…), which is no plain file.
-            let file = path == "-" ? surroundings.input() : try FileHandle(forReadingFrom: URL(filePath: path))
+            let file = path == "-" ? context.input() : try FileHandle(forReadingFrom: URL(filePath: path))
             return Array(try file.readToEnd() ?? Data())
         } catch {
             throw Failure.usage("\(path) cannot be read: \(reason(error))")

@@ -21,11 +21,11 @@ struct ExportCommand: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let names = tenants.isEmpty ? try await portal.list("tenants", of: PortalTenant.self).map(\.name) : tenants
         let export = try await portal.export(names, in: portal.environment(environment.environment))
         // JSON is YAML, too.
-        try surroundings.show(export, as: outputOptions.output == .json ? .json : .yaml)
+        try context.show(export, as: outputOptions.output == .json ? .json : .yaml)
     }
 }
 

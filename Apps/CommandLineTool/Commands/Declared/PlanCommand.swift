@@ -18,8 +18,8 @@ struct DeclaredOptions: ParsableArguments {
     }
 
     /// What the files say beside what the portal has.
-    func comparison(at portal: PortalSession, in surroundings: Surroundings) async throws -> Comparison {
-        let declared = try DeclaredState(DeclaredFiles(in: surroundings).documents(in: file))
+    func comparison(at portal: PortalSession, in context: CommandEnvironment) async throws -> Comparison {
+        let declared = try DeclaredState(DeclaredFiles(in: context).documents(in: file))
         return Comparison(
             declared: declared, known: try await portal.known(of: declared, in: environment.environment),
             now: Date().timestamp)
@@ -46,12 +46,12 @@ struct PlanCommand: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
-        let comparison = try await declared.comparison(at: portal, in: surroundings)
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let comparison = try await declared.comparison(at: portal, in: context)
         let changes = try await portal.changes(of: comparison)
         var report = ChangeReport(changes: changes)
         if undeclared { report.undeclared = comparison.undeclared() }
-        try surroundings.show(report, as: outputOptions.output)
+        try context.show(report, as: outputOptions.output)
         if changes.contains(where: { $0.action != .wait }) { throw ChangesFound() }
     }
 }
@@ -70,26 +70,26 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
 
     @OptionGroup var declared: DeclaredOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         var report = ChangeReport()
-        report.changes = try await portal.changes(of: declared.comparison(at: portal, in: surroundings))
-        guard !dryRun else { return try surroundings.show(report, as: outputOptions.output) }
+        report.changes = try await portal.changes(of: declared.comparison(at: portal, in: context))
+        guard !validateOnly else { return try context.show(report, as: outputOptions.output) }
         for change in report.changes {
             try await portal.make(change)
             // When a later one fails, people see what was made.
             guard outputOptions.output == .table else { continue }
-            for line in change.lines(on: surroundings.terminal) { try surroundings.console.print(line) }
+            for line in change.lines(on: context.terminal) { try context.console.print(line) }
         }
         report.isApplied = true
-        guard outputOptions.output == .table else { return try surroundings.show(report, as: outputOptions.output) }
-        try surroundings.console.print(report.sum)
+        guard outputOptions.output == .table else { return try context.show(report, as: outputOptions.output) }
+        try context.console.print(report.sum)
     }
 }
 

@@ -24,15 +24,15 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let address = try connection.address(in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        let address = try connection.address(in: context)
         let (findings, checksRun) = try await examine(address)
         try Task.checkCancellation()
         let report = DoctorReport(
             address: address.text, findings: findings.map { $0.repeating(connection) },
             checksRun: [Diagnosis.checkName] + checksRun)
-        try surroundings.show(report, as: outputOptions.output)
-        if report.isWrong { throw NotWell() }
+        try context.show(report, as: outputOptions.output)
+        if report.isWrong { throw UnhealthyResult() }
     }
 
     /// What the first node finds that answers; where none does, why.

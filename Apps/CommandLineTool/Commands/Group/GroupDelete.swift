@@ -27,30 +27,30 @@ struct GroupDelete: ParsableCommand, NodeCommand {
         if ids.isEmpty { throw ValidationError("Name at least one group") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let plan = try await node.client.deleteGroups(ids, validateOnly: true)
-        if confirmation.dryRun { return try await show(plan, "would delete", node, surroundings) }
+        if confirmation.validateOnly { return try await show(plan, "would delete", node, context) }
         for group in plan { try await node.check(group, about: .group(group.groupID)) }
         let names = ids.joined(separator: ", ")
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This deletes \(ids.count == 1 ? "group" : "the groups") \(names) with the committed offsets from "
                     + "\(node.address.text). It cannot be undone."
             ], ids.count == 1 ? "Delete the group?" : "Delete the groups?", unless: confirmation.yes)
-        try await show(try await node.client.deleteGroups(ids), "deleted", node, surroundings)
+        try await show(try await node.client.deleteGroups(ids), "deleted", node, context)
     }
 
     private func show(
-        _ outcomes: [Admin.GroupOutcome], _ verb: String, _ node: NodeSession, _ surroundings: Surroundings
+        _ outcomes: [Admin.GroupOutcome], _ verb: String, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "groups", line: { "\(verb) group \($0.groupID)" },
             fields: {
                 [
                     .init("groupId", .text($0.groupID)),
-                    .init("deleted", .bool($0.error == nil && !confirmation.dryRun)),
+                    .init("deleted", .bool($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { .group($0.groupID) }
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { .group($0.groupID) }
     }
 }

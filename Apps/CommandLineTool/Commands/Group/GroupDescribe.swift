@@ -24,9 +24,9 @@ struct GroupDescribe: ParsableCommand, NodeCommand {
         if ids.isEmpty { throw ValidationError("Name at least one group") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let groups = try await node.client.describeGroups(ids)
-        try await node.show(groups, GroupDescriptionReport(groups: groups), as: outputOptions.output, in: surroundings)
+        try await node.show(groups, GroupDescriptionReport(groups: groups), as: outputOptions.output, in: context)
         {
             .group($0.groupID)
         }

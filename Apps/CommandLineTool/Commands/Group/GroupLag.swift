@@ -29,10 +29,10 @@ struct GroupLag: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let groups = try await node.client.groupLag(ids, topics: topic)
         let report = GroupLagReport(groups: groups, showsPartitions: !ids.isEmpty)
-        try await node.show(groups, report, as: outputOptions.output, in: surroundings) { .group($0.groupID) }
+        try await node.show(groups, report, as: outputOptions.output, in: context) { .group($0.groupID) }
     }
 }
 

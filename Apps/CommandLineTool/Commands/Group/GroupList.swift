@@ -25,12 +25,12 @@ struct GroupList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
         let groups = try await node.client.groups(states: state).filter { group in
             wanted.isEmpty || wanted.contains { $0.matches(group.groupID) }
         }
-        try surroundings.show(GroupListReport(groups: groups), as: outputOptions.output)
+        try context.show(GroupListReport(groups: groups), as: outputOptions.output)
     }
 }
 

@@ -41,12 +41,12 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         guard let target = OffsetTargetText.parse(to) else { return }
         let selection = topic.map(\.message)
         let plan = try await reset(node, selection, target, validateOnly: true)
-        if confirmation.dryRun {
-            return try await show(plan, OffsetResetReport(resets: plan, isPlan: true), node, surroundings)
+        if confirmation.validateOnly {
+            return try await show(plan, OffsetResetReport(resets: plan, isPlan: true), node, context)
         }
         for reset in plan { try await node.check(reset, about: .other("\(reset.topic)-\(reset.partition)")) }
         guard !plan.isEmpty else {
@@ -54,14 +54,14 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
                 "group '\(id)' has no committed offsets to move",
                 advice: ["Name partitions with --topic to give it some."])
         }
-        let lines = OffsetResetReport(resets: plan, isPlan: true).lines(on: surroundings.terminal)
+        let lines = OffsetResetReport(resets: plan, isPlan: true).lines(on: context.terminal)
         let count = Units.count(Int64(plan.count), "partition")
-        try surroundings.confirm(
-            (surroundings.terminal.isInteractive ? lines : [])
+        try context.confirm(
+            (context.terminal.isInteractive ? lines : [])
                 + ["This moves the committed offsets of group \(id) in \(count) on \(node.address.text) to \(to)."],
             "Move the offsets?", unless: confirmation.yes)
         let done = try await reset(node, selection, target, validateOnly: false)
-        try await show(done, OffsetResetReport(resets: done, isPlan: false), node, surroundings)
+        try await show(done, OffsetResetReport(resets: done, isPlan: false), node, context)
     }
 
     /// The first group of a cluster brings its coordinator into being: that takes a moment.
@@ -84,9 +84,9 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
     }
 
     private func show(
-        _ resets: [Admin.OffsetReset], _ report: OffsetResetReport, _ node: NodeSession, _ surroundings: Surroundings
+        _ resets: [Admin.OffsetReset], _ report: OffsetResetReport, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
-        try await node.show(resets, report, as: outputOptions.output, in: surroundings) {
+        try await node.show(resets, report, as: outputOptions.output, in: context) {
             .other("\($0.topic)-\($0.partition)")
         }
     }

@@ -7,7 +7,7 @@ import WireProtocol
 /// Follows moves of partitions on the terminal until they are done.
 struct MoveWatch {
     /// What is left to do.
-    struct Standing {
+    struct Status {
         let left: Int64
         let total: Int64
         let noun: String
@@ -30,18 +30,18 @@ struct MoveWatch {
     private static let patience = Duration.seconds(60)
 
     let node: NodeSession
-    let surroundings: Surroundings
+    let context: CommandEnvironment
     let label: String
 
     /// Returns when nothing is left.
-    func run(_ standing: ([Admin.PartitionMoveProgress]) async throws -> Standing) async throws {
-        let progress = Progress(label, on: surroundings)
+    func run(_ status: ([Admin.PartitionMoveProgress]) async throws -> Status) async throws {
+        let progress = Progress(label, on: context)
         defer { progress.finish() }
         var estimate = MoveEstimate()
         var lastAnswer = ContinuousClock.now
         while true {
             do {
-                let now = try await standing(try await node.client.partitionMoves().moves)
+                let now = try await status(try await node.client.partitionMoves().moves)
                 lastAnswer = .now
                 guard now.left > 0 else { return }
                 estimate.observe(left: now.bytesLeft, at: progress.elapsed.nanoseconds)
@@ -74,7 +74,7 @@ struct MoveWatch {
         }
     }
 
-    private func sentence(_ now: Standing, _ estimate: MoveEstimate) -> String {
+    private func sentence(_ now: Status, _ estimate: MoveEstimate) -> String {
         let count = "\(Units.count(now.total - now.left)) of \(Units.count(now.total, now.noun))"
         guard now.bytesLeft > 0 else { return count }
         let left = "\(count), \(Units.bytes(now.bytesLeft)) left"

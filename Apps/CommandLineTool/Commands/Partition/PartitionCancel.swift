@@ -30,7 +30,7 @@ struct PartitionCancel: ParsableCommand, NodeCommand {
         if partitions.isEmpty != all { throw ValidationError("Give either partitions or --all") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         try await node.checkNames(of: partitions)
         let moves = try await node.client.partitionMoves(of: partitions.map(\.message.topic)).moves.filter { move in
             all || partitions.contains { $0.includes(move.topic, move.partition) }
@@ -39,20 +39,20 @@ struct PartitionCancel: ParsableCommand, NodeCommand {
             Admin.PartitionMove.with { ($0.topic, $0.partition) = (move.topic, move.partition) }
         }
         guard !cancellations.isEmpty else { throw Failure("nothing of it moves") }
-        if !confirmation.dryRun {
-            try surroundings.confirm(
+        if !confirmation.validateOnly {
+            try context.confirm(
                 ["This takes back the moves of \(Units.count(Int64(cancellations.count), "partition"))."],
                 "Cancel the moves?", unless: confirmation.yes)
         }
-        let outcomes = try await node.client.movePartitions(cancellations, validateOnly: confirmation.dryRun)
-        if !confirmation.dryRun {
+        let outcomes = try await node.client.movePartitions(cancellations, validateOnly: confirmation.validateOnly)
+        if !confirmation.validateOnly {
             try await MoveThrottle(node: node).remove(from: Set(outcomes.succeeded.map(\.place)))
         }
-        let verb = confirmation.dryRun ? "would leave" : "left"
+        let verb = confirmation.validateOnly ? "would leave" : "left"
         let report = OutcomeReport(
             outcomes: outcomes, listName: "partitions", line: { "\(verb) \($0.place) on \($0.replicas.listed)" },
-            fields: { $0.fields + [.init("cancelled", .bool($0.error == nil && !confirmation.dryRun))] })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { .other($0.place) }
+            fields: { $0.fields + [.init("cancelled", .bool($0.error == nil && !confirmation.validateOnly))] })
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 }
 

@@ -36,14 +36,14 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
         if partitions.isEmpty != all { throw ValidationError("Give either partitions or --all") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         try await node.checkNames(of: partitions)
         var outcomes = try await elect(node, validateOnly: true)
-        if !confirmation.dryRun {
+        if !confirmation.validateOnly {
             let places = outcomes.succeeded.filter(\.changesLeader).map(\.place)
             if unclean, !places.isEmpty {
                 let list = places.prefix(10).joined(separator: ", ")
-                try surroundings.confirm(
+                try context.confirm(
                     [
                         "This loses every record of \(list)\(places.count > 10 ? " …" : "") that the new leader does not "
                             + "have. It cannot be undone."
@@ -53,10 +53,10 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
         }
         guard !outcomes.isEmpty else {
             let settled = unclean ? "no partition is without a leader" : "every partition has its preferred leader"
-            return try surroundings.show(
+            return try context.show(
                 Sentence("\(settled): nothing to elect", ["partitions": .list([])]), as: outputOptions.output)
         }
-        let verb = confirmation.dryRun ? "would lead" : "leads"
+        let verb = confirmation.validateOnly ? "would lead" : "leads"
         let report = OutcomeReport(
             outcomes: outcomes, listName: "partitions",
             line: {
@@ -71,10 +71,10 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
                     .init("topic", .text($0.topic)), .init("partition", .integer($0.partition.rawValue)),
                     .init("previousLeaderId", .integer($0.previousLeaderID.rawValue)),
                     .init("leaderId", .integer($0.leaderID.rawValue)),
-                    .init("elected", .bool($0.error == nil && $0.changesLeader && !confirmation.dryRun)),
+                    .init("elected", .bool($0.error == nil && $0.changesLeader && !confirmation.validateOnly)),
                 ]
             })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { .other($0.place) }
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 
     /// As for Kafka's own tool, it is no failure that a partition has the leader that was asked for.

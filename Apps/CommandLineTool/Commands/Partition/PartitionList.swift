@@ -55,15 +55,15 @@ struct PartitionList: ParsableCommand, NodeCommand {
         ].compactMap { isGiven, filter in isGiven ? filter : nil }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         for topic in try await topics.isEmpty ? [] : node.client.topics(topics, includingInternal: true) {
             try await node.check(topic, about: .topic(topic.name))
         }
         let partitions = try await node.client.partitions(
             of: topics, filter: filters.first ?? .unspecified, includingInternal: `internal` || !topics.isEmpty)
-        try surroundings.show(PartitionListReport(partitions: partitions), as: outputOptions.output)
+        try context.show(PartitionListReport(partitions: partitions), as: outputOptions.output)
         for message in Set(partitions.failed.compactMap(\.error?.message)).sorted() {
-            surroundings.console.tell(message)
+            context.console.tell(message)
         }
     }
 }

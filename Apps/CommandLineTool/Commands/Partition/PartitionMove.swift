@@ -59,60 +59,60 @@ struct PartitionMove: ParsableCommand, NodeCommand {
         if throttle != nil, !wait { throw ValidationError("--throttle needs the waiting: leave --no-wait away") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         if watch {
-            try await untilDone(node, surroundings, of: nil)
+            try await untilDone(node, context, of: nil)
             try await MoveThrottle(node: node).remove()
-            return try surroundings.show(Sentence("nothing moves", ["moves": .list([])]), as: outputOptions.output)
+            return try context.show(Sentence("nothing moves", ["moves": .list([])]), as: outputOptions.output)
         }
         try await node.checkNames(of: partitions)
         let moves = try await chosen(node)
         guard !moves.isEmpty else { throw try await idleness(node) }
         let plan = try await node.client.movePartitions(moves, validateOnly: true)
-        try await tellAbsent(plan, node, surroundings)
-        if confirmation.dryRun { return try await show(plan, isPlan: true, node, surroundings) }
+        try await tellAbsent(plan, node, context)
+        if confirmation.validateOnly { return try await show(plan, isPlan: true, node, context) }
         if let failed = plan.failed.first, let error = failed.error {
             throw Failure(error, name: failed.place, subject: failed.place)
         }
         let bytes = plan.reduce(0) { $0 + $1.copiedByteCount }
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This moves \(Units.count(Int64(plan.count), "partition")) of \(node.address.text) and copies about "
                     + "\(Units.bytes(bytes))."
             ], "Move the replicas?", unless: confirmation.yes)
-        try await perform(moves, plan, node, surroundings)
+        try await perform(moves, plan, node, context)
     }
 
     /// The cluster takes a move to a broker that is down, as Kafka does: it goes on when the broker is back.
     private func tellAbsent(
-        _ plan: [Admin.PartitionMoveOutcome], _ node: NodeSession, _ surroundings: Surroundings
+        _ plan: [Admin.PartitionMoveOutcome], _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let copying = Set(plan.succeeded.flatMap(\.addedReplicas))
         let fenced = try await node.client.clusterInfo().brokers.filter(\.isFenced).map(\.nodeID)
         guard let obstacle = MoveWatch.obstacle(absent: copying.intersection(fenced)) else { return }
-        surroundings.console.tell("the copy \(obstacle): start it, or choose another")
+        context.console.tell("the copy \(obstacle): start it, or choose another")
     }
 
     private func perform(
         _ moves: [Admin.PartitionMove], _ plan: [Admin.PartitionMoveOutcome], _ node: NodeSession,
-        _ surroundings: Surroundings
+        _ context: CommandEnvironment
     ) async throws {
         let bound = MoveThrottle(node: node)
         let done: [Admin.PartitionMoveOutcome]
         do {
             if let throttle { try await bound.set(bytesPerSecond: throttle.byteCount, for: plan) }
             done = try await node.client.movePartitions(moves)
-            if wait { try await untilDone(node, surroundings, of: done.succeeded) }
+            if wait { try await untilDone(node, context, of: done.succeeded) }
         } catch {
             if throttle != nil {
-                surroundings.console.tell(
+                context.console.tell(
                     "the moves go on with their throttle; this waits for them and takes it away:",
                     advice: [connection.repeated(in: "myelin partition move --watch")])
             }
             throw error
         }
         if throttle != nil { try await bound.remove(from: Set(plan.map(\.place))) }
-        try await show(done, isPlan: false, node, surroundings)
+        try await show(done, isPlan: false, node, context)
     }
 
     /// Why there is nothing to move.
@@ -156,19 +156,19 @@ struct PartitionMove: ParsableCommand, NodeCommand {
     }
 
     private func untilDone(
-        _ node: NodeSession, _ surroundings: Surroundings, of moves: [Admin.PartitionMoveOutcome]?
+        _ node: NodeSession, _ context: CommandEnvironment, of moves: [Admin.PartitionMoveOutcome]?
     ) async throws {
         let mine = moves.map { Set($0.map(\.place)) }
         var total = Int64(mine?.count ?? 0)
-        try await MoveWatch(node: node, surroundings: surroundings, label: "moving").run { moves in
+        try await MoveWatch(node: node, context: context, label: "moving").run { moves in
             let left = moves.filter { mine?.contains($0.place) ?? true }
             total = max(total, Int64(left.count))
-            return MoveWatch.Standing(left: Int64(left.count), total: total, noun: "partition", moves: left)
+            return MoveWatch.Status(left: Int64(left.count), total: total, noun: "partition", moves: left)
         }
     }
 
     private func show(
-        _ moves: [Admin.PartitionMoveOutcome], isPlan: Bool, _ node: NodeSession, _ surroundings: Surroundings
+        _ moves: [Admin.PartitionMoveOutcome], isPlan: Bool, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let verb = isPlan ? "would move" : wait ? "moved" : "moving"
         let copying = !isPlan && wait ? "copied" : "to copy"
@@ -179,7 +179,7 @@ struct PartitionMove: ParsableCommand, NodeCommand {
                     + ($0.copiedByteCount > 0 ? ", \(Units.bytes($0.copiedByteCount)) \(copying)" : "")
             },
             fields: { $0.fields + [.init("moved", .bool($0.error == nil && !isPlan))] })
-        try await node.show(moves, report, as: outputOptions.output, in: surroundings) { .other($0.place) }
+        try await node.show(moves, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 }
 

@@ -18,8 +18,8 @@ struct PolicyList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try surroundings.show(PolicyListReport(policies: try await node.client.policies()), as: outputOptions.output)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try context.show(PolicyListReport(policies: try await node.client.policies()), as: outputOptions.output)
     }
 }
 

@@ -18,8 +18,8 @@ struct PolicyRemove: ParsableCommand, NodeCommand {
     @Argument(help: "Names of the policies.", completion: .policies)
     var names: [String]
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -28,7 +28,7 @@ struct PolicyRemove: ParsableCommand, NodeCommand {
         if names.isEmpty { throw ValidationError("Name at least one policy") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let policies = try await node.client.policies()
         for name in names where !policies.contains(where: { $0.name == name }) {
             let nearest = Nearest.name(to: name, among: policies.map(\.name))
@@ -37,9 +37,9 @@ struct PolicyRemove: ParsableCommand, NodeCommand {
                 advice: [nearest.map { "Did you mean '\($0)'?" }, "What there is: myelin policy list"].compactMap(
                     \.self))
         }
-        try await node.client.alterPolicies(removing: names, validateOnly: dryRun)
+        try await node.client.alterPolicies(removing: names, validateOnly: validateOnly)
         let removed = policies.filter { names.contains($0.name) }
-        try surroundings.show(PolicyChangeReport(removed: removed, isRehearsal: dryRun), as: outputOptions.output)
+        try context.show(PolicyChangeReport(removed: removed, validateOnly: validateOnly), as: outputOptions.output)
     }
 }
 
@@ -48,25 +48,25 @@ struct PolicyChangeReport: Report {
     private let policies: [Admin.TopicPolicy]
     /// `set` or `removed`.
     private let verb: String
-    private let isRehearsal: Bool
+    private let validateOnly: Bool
 
-    init(set policies: [Admin.TopicPolicy], isRehearsal: Bool) {
-        (self.policies, verb, self.isRehearsal) = (policies, "set", isRehearsal)
+    init(set policies: [Admin.TopicPolicy], validateOnly: Bool) {
+        (self.policies, verb, self.validateOnly) = (policies, "set", validateOnly)
     }
 
-    init(removed policies: [Admin.TopicPolicy], isRehearsal: Bool) {
-        (self.policies, verb, self.isRehearsal) = (policies, "removed", isRehearsal)
+    init(removed policies: [Admin.TopicPolicy], validateOnly: Bool) {
+        (self.policies, verb, self.validateOnly) = (policies, "removed", validateOnly)
     }
 
     var document: Document {
-        .fields([.init("policies", .list(policies.map(\.document))), .init(verb, .bool(!isRehearsal))])
+        .fields([.init("policies", .list(policies.map(\.document))), .init(verb, .bool(!validateOnly))])
     }
 
     func lines(on terminal: Terminal) -> [String] {
         policies.map { policy in
             let topics = ["", "*"].contains(policy.topics) ? "all topics" : "topics \(policy.topics)"
             let rules = policy.rules.map(\.text).joined(separator: " ")
-            return "\(isRehearsal ? "would be " : "")\(verb): \(policy.name) for \(topics): \(rules)".printable
+            return "\(validateOnly ? "would be " : "")\(verb): \(policy.name) for \(topics): \(rules)".printable
         }
     }
 }

@@ -53,20 +53,20 @@ struct PolicySet: ParsableCommand, NodeCommand {
 
     @OptionGroup var options: PolicyOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let policies = try options.policies()
-        try await node.client.alterPolicies(setting: policies, validateOnly: dryRun)
-        try surroundings.show(PolicyChangeReport(set: policies, isRehearsal: dryRun), as: outputOptions.output)
+        try await node.client.alterPolicies(setting: policies, validateOnly: validateOnly)
+        try context.show(PolicyChangeReport(set: policies, validateOnly: validateOnly), as: outputOptions.output)
         let brokenCount = try await node.client.testPolicies(policies).violationCount
         guard brokenCount > 0 else { return }
-        surroundings.console.tell(
+        context.console.tell(
             "topics that exist break \(Units.count(Int64(brokenCount), "rule"))",
-            advice: ["See which: myelin policy test" + (dryRun ? " with the same policies" : "")])
+            advice: ["See which: myelin policy test" + (validateOnly ? " with the same policies" : "")])
     }
 }

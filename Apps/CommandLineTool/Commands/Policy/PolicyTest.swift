@@ -44,7 +44,7 @@ struct PolicyTest: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let planned = try file.map { try PolicyFile.load(from: $0) } ?? []
         let topic = topic.map { name in
             Admin.NewTopic.with {
@@ -53,8 +53,8 @@ struct PolicyTest: ParsableCommand, NodeCommand {
             }
         }
         let answer = try await node.client.testPolicies(planned, on: topic)
-        try surroundings.show(PolicyTestReport(answer: answer), as: outputOptions.output)
-        if answer.violationCount > 0 { throw NotWell() }
+        try context.show(PolicyTestReport(answer: answer), as: outputOptions.output)
+        if answer.violationCount > 0 { throw UnhealthyResult() }
     }
 }
 

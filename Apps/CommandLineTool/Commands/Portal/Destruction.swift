@@ -16,16 +16,16 @@ struct Destruction {
 
     func perform(
         _ confirmation: ConfirmationOptions, at portal: PortalSession, as format: OutputFormat,
-        in surroundings: Surroundings
+        in context: CommandEnvironment
     ) async throws {
         try await portal.perform(existing)
-        if !confirmation.dryRun {
-            try surroundings.confirm([loss], "Go on?", unless: confirmation.yes)
+        if !confirmation.validateOnly {
+            try context.confirm([loss], "Go on?", unless: confirmation.yes)
             try await portal.perform(call)
         }
-        try surroundings.show(
+        try context.show(
             Sentence(
-                "\(confirmation.dryRun ? "would \(verb)" : "\(verb)d") \(subject)",
-                ["name": .text(name), "\(verb)d": .bool(!confirmation.dryRun)]), as: format)
+                "\(confirmation.validateOnly ? "would \(verb)" : "\(verb)d") \(subject)",
+                ["name": .text(name), "\(verb)d": .bool(!confirmation.validateOnly)]), as: format)
     }
 }

@@ -34,21 +34,21 @@ struct PortalLoginOptions: ParsableArguments {
 
     @OptionGroup var connection: ConnectionOptions
 
-    func portal(in surroundings: Surroundings) throws -> PortalSession {
+    func portal(in context: CommandEnvironment) throws -> PortalSession {
         var options = try PortalOptions.parse([])
         options.portal = url
-        var portal = try options.session(connection, in: surroundings)
+        var portal = try options.session(connection, in: context)
         portal.token = nil
         return portal
     }
 
     /// May ask.
-    func credentials(in surroundings: Surroundings) throws -> (email: String, password: String) {
-        guard let email = email ?? surroundings.ask("Email") else {
+    func credentials(in context: CommandEnvironment) throws -> (email: String, password: String) {
+        guard let email = email ?? context.ask("Email") else {
             throw Failure.usage("nobody can be asked for the email address here", advice: ["Give it: --email ADDRESS"])
         }
-        if let passwordFile { return (email, try surroundings.readSecret(from: passwordFile)) }
-        guard let password = try surroundings.askSecret("Password") else {
+        if let passwordFile { return (email, try context.readSecret(from: passwordFile)) }
+        guard let password = try context.askSecret("Password") else {
             throw Failure.usage(
                 "nobody can be asked for a password here", advice: ["Name a file: --password-file FILE"])
         }
@@ -70,10 +70,10 @@ struct PortalLogin: ParsableCommand, ToolCommand {
     @OptionGroup var options: PortalLoginOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let portal = try options.portal(in: surroundings)
-        let (email, password) = try options.credentials(in: surroundings)
-        try await portal.logIn(email, password, options.connection, outputOptions, in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        let portal = try options.portal(in: context)
+        let (email, password) = try options.credentials(in: context)
+        try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
 
@@ -92,14 +92,14 @@ struct PortalRegister: ParsableCommand, ToolCommand {
     @OptionGroup var options: PortalLoginOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let portal = try options.portal(in: surroundings)
-        let (email, password) = try options.credentials(in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        let portal = try options.portal(in: context)
+        let (email, password) = try options.credentials(in: context)
         try await portal.perform(
             PortalCall(
                 .post, "accounts",
                 body: ["name": .text(name ?? email), "email": .text(email), "password": .text(password)]))
-        try await portal.logIn(email, password, options.connection, outputOptions, in: surroundings)
+        try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
 
@@ -122,11 +122,11 @@ struct PortalToken: ParsableCommand, ToolCommand {
     @OptionGroup var options: PortalLoginOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(in surroundings: Surroundings) async throws {
-        let portal = try options.portal(in: surroundings)
-        let (email, password) = try options.credentials(in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        let portal = try options.portal(in: context)
+        let (email, password) = try options.credentials(in: context)
         let token = try await portal.newToken(email, password, label: label, expires: expires)
-        try surroundings.show(Sentence(token, ["token": .text(token)]), as: outputOptions.output)
+        try context.show(Sentence(token, ["token": .text(token)]), as: outputOptions.output)
     }
 }
 
@@ -149,10 +149,10 @@ extension PortalSession {
     /// Keeps a token in the profile that is meant; where there is none at all, in a new one.
     fileprivate func logIn(
         _ email: String, _ password: String, _ connection: ConnectionOptions, _ output: OutputOptions,
-        in surroundings: Surroundings
+        in context: CommandEnvironment
     ) async throws {
         let token = try await newToken(email, password, label: "myelin")
-        var file = try ProfileFile.load(from: surroundings.profilePath)
+        var file = try ProfileFile.load(from: context.profilePath)
         let name = connection.profile ?? file.current ?? "default"
         var profile = file[name] ?? Profile(name: name, cluster: connection.cluster ?? NodeAddress.builtIn)
         (profile.portal, profile.token) = (url, token)
@@ -160,15 +160,15 @@ extension PortalSession {
         profile.portalCA = ca.map { $0 == Login.systemAuthorities ? $0 : URL(filePath: $0).path }
         file.put(profile)
         file.current = file.current ?? name
-        try file.save(to: surroundings.profilePath)
-        try surroundings.show(
+        try file.save(to: context.profilePath)
+        try context.show(
             Sentence(
                 "logged in at \(url) as \(email), with profile \(name)",
                 ["portal": .text(url), "email": .text(email), "profile": .text(name)]), as: output.output)
     }
 }
 
-extension Surroundings {
+extension CommandEnvironment {
     /// A line that the user types; nil where nobody can be asked.
     fileprivate func ask(_ prompt: String) -> String? {
         guard terminal.isInteractive else { return nil }

@@ -7,12 +7,12 @@ protocol PortalCommand: ToolCommand {
     var portalOptions: PortalOptions { get }
     /// The profile, and whom to trust.
     var connection: ConnectionOptions { get }
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws
 }
 
 extension PortalCommand {
-    func run(in surroundings: Surroundings) async throws {
-        try await run(portalOptions.session(connection, in: surroundings), in: surroundings)
+    func run(in context: CommandEnvironment) async throws {
+        try await run(portalOptions.session(connection, in: context), in: context)
     }
 }
 
@@ -25,11 +25,11 @@ struct PortalOptions: ParsableArguments {
     var portal: String?
 
     /// Flag before variable before profile before what is built in.
-    func session(_ connection: ConnectionOptions, in surroundings: Surroundings) throws -> PortalSession {
+    func session(_ connection: ConnectionOptions, in context: CommandEnvironment) throws -> PortalSession {
         func variable(_ name: String) -> String? {
-            surroundings.environment[name].flatMap { $0.isEmpty ? nil : $0 }
+            context.environment[name].flatMap { $0.isEmpty ? nil : $0 }
         }
-        let file = try ProfileFile.load(from: surroundings.profilePath)
+        let file = try ProfileFile.load(from: context.profilePath)
         let profile = (connection.profile ?? file.current).flatMap { file[$0] }
         if let name = connection.profile, profile == nil { throw file.unknown(name) }
         let named = portal ?? (connection.profile == nil ? variable("MYELIN_PORTAL") : nil) ?? profile?.portal

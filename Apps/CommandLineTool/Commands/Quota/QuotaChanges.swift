@@ -28,8 +28,8 @@ struct QuotaSet: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Connections a second; of addresses only.", valueName: "rate"))
     var connections: Int?
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -48,8 +48,8 @@ struct QuotaSet: ParsableCommand, NodeCommand {
         if changes.isEmpty { throw ValidationError("Say what: --produce, --fetch, --request-percent, …") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try await node.alterQuotas(of: entity.parts, changes, dryRun, outputOptions.output, in: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await node.alterQuotas(of: entity.parts, changes, validateOnly, outputOptions.output, in: context)
     }
 }
 
@@ -76,8 +76,8 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
     @Flag(help: "Connections a second.")
     var connections = false
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -86,7 +86,7 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
         if entity.parts.isEmpty { throw ValidationError("Say whose: --user, --client-id, --ip or one of --default-…") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let parts = entity.parts
         let named: [(QuotaName, Bool)] = [
             (.produce, produce), (.fetch, fetch), (.requestPercent, requestPercent), (.mutations, mutations),
@@ -102,39 +102,39 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
             }
             names = known.limits.compactMap { QuotaName(rawValue: $0.key) }
         }
-        try await node.alterQuotas(of: parts, names.map { ($0, nil) }, dryRun, outputOptions.output, in: surroundings)
+        try await node.alterQuotas(of: parts, names.map { ($0, nil) }, validateOnly, outputOptions.output, in: context)
     }
 }
 
 extension NodeSession {
     fileprivate func alterQuotas(
-        of entity: [Admin.QuotaEntityPart], _ changes: [(name: QuotaName, limit: Double?)], _ isRehearsal: Bool,
-        _ format: OutputFormat, in surroundings: Surroundings
+        of entity: [Admin.QuotaEntityPart], _ changes: [(name: QuotaName, limit: Double?)], _ validateOnly: Bool,
+        _ format: OutputFormat, in context: CommandEnvironment
     ) async throws {
         let limits = changes.map { change in
             Admin.QuotaLimit.with { ($0.key, $0.limit) = (change.name.rawValue, change.limit) }
         }
-        try await client.alterQuotas(of: entity, limits, validateOnly: isRehearsal)
-        try surroundings.show(
-            QuotaChangeReport(entity: entity, changes: changes, isRehearsal: isRehearsal), as: format)
+        try await client.alterQuotas(of: entity, limits, validateOnly: validateOnly)
+        try context.show(
+            QuotaChangeReport(entity: entity, changes: changes, validateOnly: validateOnly), as: format)
     }
 }
 
 private struct QuotaChangeReport: Report {
     let entity: [Admin.QuotaEntityPart]
     let changes: [(name: QuotaName, limit: Double?)]
-    let isRehearsal: Bool
+    let validateOnly: Bool
 
     var document: Document {
         .fields(
-            [.init("entity", entity.document), .init("changed", .bool(!isRehearsal))]
+            [.init("entity", entity.document), .init("changed", .bool(!validateOnly))]
                 + changes.map { .init($0.name.rawValue, $0.limit.map { .number($0) } ?? .null) })
     }
 
     func lines(on terminal: Terminal) -> [String] {
         changes.map { name, limit in
             let verb = limit == nil ? "remove" : "set"
-            let done = isRehearsal ? "would \(verb)" : limit == nil ? "removed" : "set"
+            let done = validateOnly ? "would \(verb)" : limit == nil ? "removed" : "set"
             return "\(done) \(name.rawValue) of \(entity.shown)" + (limit.map { " to \(name.shown($0))" } ?? "")
         }
     }

@@ -17,12 +17,12 @@ struct QuotaList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = entity.parts
         let quotas = try await node.client.quotas().filter { quota in
             wanted.allSatisfy { part in quota.entity.contains { $0.type == part.type && $0.name == part.name } }
         }
-        try surroundings.show(QuotaListReport(quotas: quotas), as: outputOptions.output)
+        try context.show(QuotaListReport(quotas: quotas), as: outputOptions.output)
     }
 }
 

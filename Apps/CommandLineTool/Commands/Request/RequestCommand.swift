@@ -31,9 +31,9 @@ struct RequestList: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let requests: [PortalRequest] = try await portal.list("requests")
-        try surroundings.show(
+        try context.show(
             RequestListReport(requests: requests.filter { all || $0.state == "open" }), as: outputOptions.output)
     }
 }
@@ -107,12 +107,12 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let state: PortalRequestState = try await portal.call(
             .access(
                 of: application, to: topic, write ? "write" : "read", purpose: purpose, expires: expires,
                 in: environment.environment))
-        try surroundings.show(RequestStateReport(requests: [state]), as: outputOptions.output)
+        try context.show(RequestStateReport(requests: [state]), as: outputOptions.output)
     }
 }
 
@@ -153,7 +153,7 @@ struct DecisionOptions: ParsableArguments {
     var reason: String?
 
     fileprivate func decide(
-        _ verb: String, _ portal: PortalSession, as format: OutputFormat, in surroundings: Surroundings
+        _ verb: String, _ portal: PortalSession, as format: OutputFormat, in context: CommandEnvironment
     ) async throws {
         var states: [PortalRequestState] = []
         for request in requests {
@@ -161,7 +161,7 @@ struct DecisionOptions: ParsableArguments {
                 try await portal.call(
                     PortalCall(.post, "requests", request, verb, body: ["reason": .optional(reason)])))
         }
-        try surroundings.show(RequestStateReport(requests: states), as: format)
+        try context.show(RequestStateReport(requests: states), as: format)
     }
 }
 
@@ -178,8 +178,8 @@ struct RequestApprove: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
-        try await decision.decide("approve", portal, as: outputOptions.output, in: surroundings)
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await decision.decide("approve", portal, as: outputOptions.output, in: context)
     }
 }
 
@@ -196,8 +196,8 @@ struct RequestReject: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
-        try await decision.decide("reject", portal, as: outputOptions.output, in: surroundings)
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await decision.decide("reject", portal, as: outputOptions.output, in: context)
     }
 }
 
@@ -214,7 +214,7 @@ struct RequestRevoke: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
-        try await decision.decide("revoke", portal, as: outputOptions.output, in: surroundings)
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await decision.decide("revoke", portal, as: outputOptions.output, in: context)
     }
 }

@@ -30,11 +30,11 @@ struct TenantList: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenants = try await portal.list("tenants", of: PortalTenant.self)
         let account: PortalAccount = try await portal.call(PortalCall(.get, "me"))
         let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role) }) { first, _ in first }
-        try surroundings.show(TenantListReport(tenants: tenants, roles: roles), as: outputOptions.output)
+        try context.show(TenantListReport(tenants: tenants, roles: roles), as: outputOptions.output)
     }
 }
 
@@ -103,10 +103,10 @@ struct TenantCreate: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant: PortalTenant = try await portal.call(
             PortalCall(.post, "tenants", body: .fields([.init("name", .text(name))] + facts.fields)))
-        try surroundings.show(
+        try context.show(
             Sentence("created tenant \(name)", .fields(tenant.fields + [.init("created", true)])),
             as: outputOptions.output)
     }
@@ -132,10 +132,10 @@ struct TenantAlter: ParsableCommand, PortalCommand {
         if facts.fields.isEmpty { throw ValidationError("Nothing to change: give --contact or --cost-centre") }
     }
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant: PortalTenant = try await portal.call(
             PortalCall(.patch, "tenants", name, body: .fields(facts.fields)))
-        try surroundings.show(
+        try context.show(
             Sentence("changed tenant \(name)", .fields(tenant.fields + [.init("changed", true)])),
             as: outputOptions.output)
     }
@@ -158,10 +158,10 @@ struct TenantDelete: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let deletion = Destruction(
             verb: "delete", subject: "tenant \(name)", name: name, loss: "This deletes tenant \(name).",
             existing: PortalCall(.get, "tenants", name), call: PortalCall(.delete, "tenants", name))
-        try await deletion.perform(confirmation, at: portal, as: outputOptions.output, in: surroundings)
+        try await deletion.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

@@ -17,13 +17,13 @@ struct TenantDescribe: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let report = TenantReport(
             tenant: try await portal.call(PortalCall(.get, "tenants", name)),
             members: try await portal.list("tenants", name, "members"),
             applications: try await portal.list("tenants", name, "applications"),
             topics: try await portal.list("topics", query: ["tenant": name]))
-        try surroundings.show(report, as: outputOptions.output)
+        try context.show(report, as: outputOptions.output)
     }
 }
 
@@ -88,14 +88,14 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ portal: PortalSession, in surroundings: Surroundings) async throws {
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         for member in set {
             try await portal.perform(
                 PortalCall(.put, "tenants", name, "members", member.key, body: ["role": .text(member.value)]))
         }
         for email in remove { try await portal.perform(PortalCall(.delete, "tenants", name, "members", email)) }
         let members: [PortalMember] = try await portal.list("tenants", name, "members")
-        try surroundings.show(MemberListReport(members: members), as: outputOptions.output)
+        try context.show(MemberListReport(members: members), as: outputOptions.output)
     }
 }
 

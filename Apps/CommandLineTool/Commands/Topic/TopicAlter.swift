@@ -26,8 +26,8 @@ struct TopicAlter: ParsableCommand, NodeCommand {
 
     @OptionGroup var changes: ConfigChangeOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -41,18 +41,18 @@ struct TopicAlter: ParsableCommand, NodeCommand {
         (changes.summaries + [partitions.map { "\($0) partitions" }].compactMap(\.self)).joined(separator: ", ")
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let alteration = Admin.TopicAlteration.with {
             $0.name = name
             $0.configs = changes.alterations
             $0.partitionCount = partitions
         }
-        let outcomes = try await node.client.alterTopics([alteration], validateOnly: dryRun)
+        let outcomes = try await node.client.alterTopics([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
-            line: { "\(dryRun ? "would change" : "changed") topic \($0.name): \(summary)" },
-            fields: { $0.fields + [.init("changed", .bool($0.error == nil && !dryRun))] })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { .topic($0.name) }
+            line: { "\(validateOnly ? "would change" : "changed") topic \($0.name): \(summary)" },
+            fields: { $0.fields + [.init("changed", .bool($0.error == nil && !validateOnly))] })
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { .topic($0.name) }
     }
 }
 

@@ -81,8 +81,8 @@ struct TopicConsume: ParsableCommand, NodeCommand {
         if until != nil, follow { throw ValidationError("Give --until or --follow, not both") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        let printer = RecordPrinter(format: try recordFormat, output: outputOptions.output, surroundings: surroundings)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        let printer = RecordPrinter(format: try recordFormat, output: outputOptions.output, context: context)
         let chosen = try choose(from: await node.describe(topic))
         do {
             try await node.withClient { client in
@@ -97,7 +97,7 @@ struct TopicConsume: ParsableCommand, NodeCommand {
                 let isComplete = follow && partitions == nil
                 async let _: Void = { if isComplete { await additions.run() } }()
                 try await withTaskCancellationHandler {
-                    try await print(consumer, from: range.starts, additions, with: printer, to: surroundings.console)
+                    try await print(consumer, from: range.starts, additions, with: printer, to: context.console)
                 } onCancel: {
                     Task { try? await consumer.close() }
                 }
@@ -163,14 +163,14 @@ struct TopicConsume: ParsableCommand, NodeCommand {
 private struct RecordPrinter {
     let format: RecordFormat
     let output: OutputFormat
-    let surroundings: Surroundings
+    let context: CommandEnvironment
 
     func print(_ found: FoundRecord) throws {
         switch output {
         case .table:
-            try surroundings.console.write(format.bytes(of: found, isSafe: surroundings.terminal.isOutputTerminal))
-        case .json: try surroundings.console.print(found.document.jsonLine)
-        case .yaml: try surroundings.console.write(Array("---\n".utf8) + Array(found.document.yaml().utf8))
+            try context.console.write(format.bytes(of: found, isSafe: context.terminal.isOutputTerminal))
+        case .json: try context.console.print(found.document.jsonLine)
+        case .yaml: try context.console.write(Array("---\n".utf8) + Array(found.document.yaml().utf8))
         }
     }
 }

@@ -36,8 +36,8 @@ struct TopicCreate: ParsableCommand, NodeCommand {
     @Flag(help: "A topic that exists already is as good as created.")
     var ifNotExists = false
 
-    @Flag(help: "Check everything, create nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, create nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -50,7 +50,7 @@ struct TopicCreate: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let topics = names.map { name in
             Admin.NewTopic.with {
                 $0.name = name
@@ -59,15 +59,17 @@ struct TopicCreate: ParsableCommand, NodeCommand {
                 $0.configs = set.map(\.setting)
             }
         }
-        var outcomes = try await node.client.createTopics(topics, validateOnly: dryRun)
+        var outcomes = try await node.client.createTopics(topics, validateOnly: validateOnly)
         let existing = outcomes.filter { ifNotExists && $0.error?.code == .alreadyExists }.map(\.name)
         for index in outcomes.indices where existing.contains(outcomes[index].name) { outcomes[index].error = nil }
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
-            line: { existing.contains($0.name) ? "topic \($0.name) exists already" : $0.line(created: !dryRun) },
-            fields: { $0.fields + [.init("created", .bool($0.error == nil && !dryRun && !existing.contains($0.name)))] }
+            line: { existing.contains($0.name) ? "topic \($0.name) exists already" : $0.line(created: !validateOnly) },
+            fields: {
+                $0.fields + [.init("created", .bool($0.error == nil && !validateOnly && !existing.contains($0.name)))]
+            }
         )
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) {
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) {
             // That a name is not found is no news of one that is to be made.
             $0.error?.code == .notFound ? .other("topic '\($0.name)'") : .topic($0.name)
         }

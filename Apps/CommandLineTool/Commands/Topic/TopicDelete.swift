@@ -27,23 +27,23 @@ struct TopicDelete: ParsableCommand, NodeCommand {
         if names.isEmpty { throw ValidationError("Name at least one topic") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let topics = try await node.client.topics(names, includingInternal: true)
         for topic in topics { try await node.check(topic, about: .topic(topic.name)) }
-        if !confirmation.dryRun {
+        if !confirmation.validateOnly {
             let losses = topics.map(\.loss)
-            try surroundings.confirm(
+            try context.confirm(
                 ["This deletes \(losses.joined(separator: ", ")) from \(node.address.text). It cannot be undone."],
                 topics.count == 1 ? "Delete the topic?" : "Delete the \(topics.count) topics?", unless: confirmation.yes
             )
         }
-        let outcomes = try await node.client.deleteTopics(names, validateOnly: confirmation.dryRun)
+        let outcomes = try await node.client.deleteTopics(names, validateOnly: confirmation.validateOnly)
         let losses = Dictionary(topics.map { ($0.name, $0.loss) }, uniquingKeysWith: { first, _ in first })
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
-            line: { "\(confirmation.dryRun ? "would delete" : "deleted") \(losses[$0.name] ?? $0.name)" },
-            fields: { $0.fields + [.init("deleted", .bool($0.error == nil && !confirmation.dryRun))] })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) { .topic($0.name) }
+            line: { "\(confirmation.validateOnly ? "would delete" : "deleted") \(losses[$0.name] ?? $0.name)" },
+            fields: { $0.fields + [.init("deleted", .bool($0.error == nil && !confirmation.validateOnly))] })
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) { .topic($0.name) }
     }
 }
 

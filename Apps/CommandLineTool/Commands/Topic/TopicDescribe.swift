@@ -32,10 +32,10 @@ struct TopicDescribe: ParsableCommand, NodeCommand {
         if names.isEmpty { throw ValidationError("Name at least one topic") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let topics = try await node.client.describeTopics(names)
         let report = TopicDescriptionReport(topics: topics, showsAllConfigs: all)
-        try await node.show(topics, report, as: outputOptions.output, in: surroundings) { .topic($0.name) }
+        try await node.show(topics, report, as: outputOptions.output, in: context) { .topic($0.name) }
     }
 }
 

@@ -31,14 +31,14 @@ struct TopicList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
         let answer = try await node.client.topicList(includingInternal: `internal`)
         let topics = answer.topics.filter { topic in
             wanted.isEmpty || wanted.contains { $0.matches(topic.name) }
         }.sorted(by: sort.precedes)
-        try surroundings.show(TopicListReport(topics: topics), as: outputOptions.output)
-        for broker in answer.unreachable { surroundings.console.tell(broker.error.message) }
+        try context.show(TopicListReport(topics: topics), as: outputOptions.output)
+        for broker in answer.unreachable { context.console.tell(broker.error.message) }
     }
 }
 

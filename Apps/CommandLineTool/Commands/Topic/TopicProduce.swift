@@ -94,20 +94,20 @@ struct TopicProduce: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let partition = try await checkPartition(of: node.describe(topic))
         let input =
-            try value.isEmpty ? file.map { try InputReader(path: $0) } ?? InputReader(surroundings.input()) : nil
-        let isTyped = value.isEmpty && file == nil && surroundings.terminal.isInteractive
-        if isTyped { surroundings.console.note("One record a line; Ctrl-D ends.") }
+            try value.isEmpty ? file.map { try InputReader(path: $0) } ?? InputReader(context.input()) : nil
+        let isTyped = value.isEmpty && file == nil && context.terminal.isInteractive
+        if isTyped { context.console.note("One record a line; Ctrl-D ends.") }
         // A bar would be drawn over the typing.
-        let progress = isTyped ? nil : Progress("producing", on: surroundings)
+        let progress = isTyped ? nil : Progress("producing", on: context)
         defer { progress?.finish() }
-        let (start, ledger, console) = (ContinuousClock.now, LineLedger(), surroundings.console)
+        let (start, ledger, console) = (ContinuousClock.now, LineLedger(), context.console)
         async let settled: Void = ledger.settle { position in
             if isTyped { console.note(position.sentence) }
         }
-        async let _: Void = Impatience(node: node, topic: topic).explain(ledger, progress, on: console)
+        async let _: Void = DelayNotice(node: node, topic: topic).explain(ledger, progress, on: console)
 
         var reader = RecordReader(
             rule, to: topic, partition, isRaw: raw, isFile: input?.byteCount != nil, console: console)
@@ -142,7 +142,7 @@ struct TopicProduce: ParsableCommand, NodeCommand {
             topic: topic, tally: tally, elapsed: (ContinuousClock.now - start).nanoseconds,
             blankLineCount: reader.blankCount, lastLine: ledger.lastLine, shortfall: ledger.shortfall,
             failure: failure, isAtEnd: isAtEnd, noun: value.isEmpty ? "line" : "value")
-        try surroundings.show(report, as: outputOptions.output)
+        try context.show(report, as: outputOptions.output)
         try report.check(console)
     }
 

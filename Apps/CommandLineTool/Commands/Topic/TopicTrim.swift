@@ -39,7 +39,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let topic = try await node.describe(name)
         let chosen = partitions?.partitions ?? topic.partitions.map(\.partition)
         let offsets = try await offsets(of: chosen.map { TopicPartition(topic: name, partition: $0) }, on: node)
@@ -50,7 +50,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
             }
         }
         let planned = try await node.client.trimPartitions(trims, validateOnly: true)
-        if confirmation.dryRun { return try await show(planned, "would delete", node, surroundings) }
+        if confirmation.validateOnly { return try await show(planned, "would delete", node, context) }
         if let error = planned.failed.first?.error {
             throw Failure(
                 error.message,
@@ -61,12 +61,12 @@ struct TopicTrim: ParsableCommand, NodeCommand {
         }
         let count = planned.reduce(0) { $0 + $1.recordCount }
         let from = planned.count == 1 ? "partition \(planned[0].partition)" : "\(planned.count) partitions"
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This deletes the oldest \(Units.count(count, "record")) of \(from) of topic \(name) from "
                     + "\(node.address.text). It cannot be undone."
             ], "Delete the records?", unless: confirmation.yes)
-        try await show(try await node.client.trimPartitions(trims), "deleted", node, surroundings)
+        try await show(try await node.client.trimPartitions(trims), "deleted", node, context)
     }
 
     /// The first offsets to keep; none where everything goes that is there when it is done.
@@ -86,7 +86,7 @@ struct TopicTrim: ParsableCommand, NodeCommand {
     }
 
     private func show(
-        _ outcomes: [Admin.PartitionTrimOutcome], _ verb: String, _ node: NodeSession, _ surroundings: Surroundings
+        _ outcomes: [Admin.PartitionTrimOutcome], _ verb: String, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "partitions",
@@ -99,10 +99,10 @@ struct TopicTrim: ParsableCommand, NodeCommand {
                     .init("topic", .text($0.topic)), .init("partition", .integer($0.partition.rawValue)),
                     .init("previousLogStartOffset", .integer($0.previousLogStartOffset.rawValue)),
                     .init("logStartOffset", .integer($0.logStartOffset.rawValue)),
-                    .init("trimmed", .bool($0.error == nil && !confirmation.dryRun)),
+                    .init("trimmed", .bool($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) {
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) {
             .other("\($0.topic)-\($0.partition)")
         }
     }

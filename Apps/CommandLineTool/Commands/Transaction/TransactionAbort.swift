@@ -27,30 +27,30 @@ struct TransactionAbort: ParsableCommand, NodeCommand {
         if ids.isEmpty { throw ValidationError("Name at least one transactional id") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let plan = try await node.client.abortTransactions(ids, validateOnly: true)
-        if confirmation.dryRun { return try await show(plan, "would abort", node, surroundings) }
+        if confirmation.validateOnly { return try await show(plan, "would abort", node, context) }
         for outcome in plan { try await node.check(outcome, about: .transaction(outcome.transactionalID)) }
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This aborts the open transaction of \(ids.joined(separator: ", ")) on \(node.address.text): what was "
                     + "written in it is never shown to those who read committed records."
             ], ids.count == 1 ? "Abort the transaction?" : "Abort the transactions?", unless: confirmation.yes)
-        try await show(try await node.client.abortTransactions(ids), "aborted", node, surroundings)
+        try await show(try await node.client.abortTransactions(ids), "aborted", node, context)
     }
 
     private func show(
-        _ outcomes: [Admin.TransactionOutcome], _ verb: String, _ node: NodeSession, _ surroundings: Surroundings
+        _ outcomes: [Admin.TransactionOutcome], _ verb: String, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "transactions", line: { "\(verb) the transaction of \($0.transactionalID)" },
             fields: {
                 [
                     .init("transactionalId", .text($0.transactionalID)),
-                    .init("aborted", .bool($0.error == nil && !confirmation.dryRun)),
+                    .init("aborted", .bool($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
-        try await node.show(outcomes, report, as: outputOptions.output, in: surroundings) {
+        try await node.show(outcomes, report, as: outputOptions.output, in: context) {
             .transaction($0.transactionalID)
         }
     }

@@ -24,10 +24,10 @@ struct TransactionDescribe: ParsableCommand, NodeCommand {
         if ids.isEmpty { throw ValidationError("Name at least one transactional id") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let found = try await node.client.describeTransactions(ids)
         let report = TransactionDescriptionReport(transactions: found)
-        try await node.show(found, report, as: outputOptions.output, in: surroundings) {
+        try await node.show(found, report, as: outputOptions.output, in: context) {
             .transaction($0.transactionalID)
         }
     }

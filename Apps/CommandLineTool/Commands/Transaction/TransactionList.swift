@@ -29,14 +29,14 @@ struct TransactionList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
         let found = try await node.client.transactions(
             states: state, olderThanMilliseconds: olderThan?.milliseconds
         ).filter { transaction in
             wanted.isEmpty || wanted.contains { $0.matches(transaction.transactionalID) }
         }
-        try surroundings.show(TransactionListReport(transactions: found), as: outputOptions.output)
+        try context.show(TransactionListReport(transactions: found), as: outputOptions.output)
     }
 }
 

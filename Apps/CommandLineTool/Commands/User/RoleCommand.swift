@@ -31,7 +31,7 @@ struct RoleList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         var roles: [String: RoleListReport.Role] = [:]
         for user in try await node.client.users() {
             for role in user.roles { roles[role, default: .init(name: role)].users.append(user.name) }
@@ -40,7 +40,7 @@ struct RoleList: ParsableCommand, NodeCommand {
             guard let principal = Principal(parsing: rule.principal), principal.kind == .role else { continue }
             roles[principal.name, default: .init(name: principal.name)].ruleCount += 1
         }
-        try surroundings.show(
+        try context.show(
             RoleListReport(roles: roles.values.sorted { $0.name < $1.name }), as: outputOptions.output)
     }
 }
@@ -79,8 +79,8 @@ struct RoleChangeOptions: ParsableArguments {
     @Argument(help: "Names of users: those of logins, or of certificates (CN=…).", completion: .users)
     var users: [String]
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     func validate() throws {
         if users.isEmpty { throw ValidationError("Name at least one user") }
@@ -88,8 +88,8 @@ struct RoleChangeOptions: ParsableArguments {
 
     func report(_ verb: String, _ conditional: String) -> Sentence {
         Sentence(
-            "\(dryRun ? conditional : verb) role \(role): \(users.joined(separator: ", "))",
-            ["role": .text(role), "users": .texts(users), verb: .bool(!dryRun)])
+            "\(validateOnly ? conditional : verb) role \(role): \(users.joined(separator: ", "))",
+            ["role": .text(role), "users": .texts(users), verb: .bool(!validateOnly)])
     }
 }
 
@@ -106,9 +106,9 @@ struct RoleGrant: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try await node.client.alterRole(change.role, adding: change.users, validateOnly: change.dryRun)
-        try surroundings.show(change.report("granted", "would grant"), as: outputOptions.output)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await node.client.alterRole(change.role, adding: change.users, validateOnly: change.validateOnly)
+        try context.show(change.report("granted", "would grant"), as: outputOptions.output)
     }
 }
 
@@ -124,8 +124,8 @@ struct RoleRevoke: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try await node.client.alterRole(change.role, removing: change.users, validateOnly: change.dryRun)
-        try surroundings.show(change.report("revoked", "would revoke"), as: outputOptions.output)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try await node.client.alterRole(change.role, removing: change.users, validateOnly: change.validateOnly)
+        try context.show(change.report("revoked", "would revoke"), as: outputOptions.output)
     }
 }

@@ -31,8 +31,8 @@ struct UserList: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
-        try surroundings.show(UserListReport(users: try await node.client.users()), as: outputOptions.output)
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        try context.show(UserListReport(users: try await node.client.users()), as: outputOptions.output)
     }
 }
 
@@ -87,30 +87,31 @@ struct UserRemove: ParsableCommand, NodeCommand {
         if names.isEmpty { throw ValidationError("Name at least one user") }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let users = try await node.users(named: names)
-        if !confirmation.dryRun {
-            try surroundings.confirm(
+        if !confirmation.validateOnly {
+            try context.confirm(
                 ["This ends every login of \(names.joined(separator: ", "))."], "Remove?", unless: confirmation.yes)
         }
         for user in users {
             for mechanism in user.mechanisms {
                 try await node.client.removePassword(
-                    of: user.name, for: mechanism, validateOnly: confirmation.dryRun)
+                    of: user.name, for: mechanism, validateOnly: confirmation.validateOnly)
             }
             for role in user.roles {
-                try await node.client.alterRole(role, removing: [user.name], validateOnly: confirmation.dryRun)
+                try await node.client.alterRole(role, removing: [user.name], validateOnly: confirmation.validateOnly)
             }
         }
-        let text = "\(confirmation.dryRun ? "would remove" : "removed") \(names.joined(separator: ", "))"
-        try surroundings.show(
-            Sentence(text, ["users": .texts(names), "removed": .bool(!confirmation.dryRun)]), as: outputOptions.output)
+        let text = "\(confirmation.validateOnly ? "would remove" : "removed") \(names.joined(separator: ", "))"
+        try context.show(
+            Sentence(text, ["users": .texts(names), "removed": .bool(!confirmation.validateOnly)]),
+            as: outputOptions.output)
         let left = try await node.client.accessRules().rules.filter { rule in
             names.contains { rule.principal == "User:\($0)" }
         }
-        guard !left.isEmpty, !confirmation.dryRun else { return }
+        guard !left.isEmpty, !confirmation.validateOnly else { return }
         let options = names.map { "--user \($0.quoted)" }.joined(separator: " ")
-        surroundings.console.tell(
+        context.console.tell(
             "\(Units.count(Int64(left.count), "access rule")) of the name would count again for a new user",
             advice: ["Remove them, too: \(connection.repeated(in: "myelin acl remove \(options)"))"])
     }

@@ -20,15 +20,15 @@ struct NewPasswordOptions: ParsableArguments {
     }
 
     /// - Returns: The password, and whether the user has to be shown it.
-    func read(for name: String, in surroundings: Surroundings) throws -> (password: String, isNews: Bool) {
+    func read(for name: String, in context: CommandEnvironment) throws -> (password: String, isNews: Bool) {
         if generate { return (Secret.make(), true) }
-        if let passwordFile { return (try surroundings.readSecret(from: passwordFile), false) }
-        guard let password = try surroundings.askSecret("New password of \(name)") else {
+        if let passwordFile { return (try context.readSecret(from: passwordFile), false) }
+        guard let password = try context.askSecret("New password of \(name)") else {
             throw Failure.usage(
                 "nobody can be asked for a password here", advice: ["Add --generate, or --password-file FILE."])
         }
         guard !password.isEmpty else { throw Failure("an empty password is none; nothing was done") }
-        guard try surroundings.askSecret("Again") == password else {
+        guard try context.askSecret("Again") == password else {
             throw Failure("the two passwords differ; nothing was done")
         }
         return (password, false)
@@ -53,24 +53,25 @@ struct UserCreate: ParsableCommand, NodeCommand {
 
     @OptionGroup var passwordOptions: NewPasswordOptions
 
-    @Flag(help: "Check everything, change nothing.")
-    var dryRun = false
+    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
+    var validateOnly = false
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let known = try await node.client.users().first { $0.name == name }
         guard known?.credentials.isEmpty ?? true else {
             throw Failure(
                 "there is a user '\(name)' already",
                 advice: ["Give it another password: myelin user password \(name.quoted)"])
         }
-        let (password, isNews) = try passwordOptions.read(for: name, in: surroundings)
-        try await node.setPassword(password, of: name, for: SaslMechanism.scram, dryRun)
-        try surroundings.show(
+        let (password, isNews) = try passwordOptions.read(for: name, in: context)
+        try await node.setPassword(password, of: name, for: SaslMechanism.scram, validateOnly)
+        try context.show(
             PasswordReport(
-                name: name, verb: "created", password: isNews && !dryRun ? password : nil, isRehearsal: dryRun,
+                name: name, verb: "created", password: isNews && !validateOnly ? password : nil,
+                validateOnly: validateOnly,
                 advice: "It may do nothing yet: myelin acl allow --user \(name.quoted) --produce --topic TOPIC"),
             as: outputOptions.output)
     }
@@ -93,13 +94,13 @@ struct UserPassword: ParsableCommand, NodeCommand {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         _ = try await node.users(named: [name])
-        let (password, isNews) = try passwordOptions.read(for: name, in: surroundings)
+        let (password, isNews) = try passwordOptions.read(for: name, in: context)
         try await node.setPassword(password, of: name, for: SaslMechanism.scram, false)
-        try surroundings.show(
+        try context.show(
             PasswordReport(
-                name: name, verb: "changed", password: isNews ? password : nil, isRehearsal: false, advice: nil),
+                name: name, verb: "changed", password: isNews ? password : nil, validateOnly: false, advice: nil),
             as: outputOptions.output)
     }
 }
@@ -107,10 +108,10 @@ struct UserPassword: ParsableCommand, NodeCommand {
 extension NodeSession {
     /// For all mechanisms, because clients differ in which they know.
     fileprivate func setPassword(
-        _ password: String, of user: String, for mechanisms: [SaslMechanism], _ isRehearsal: Bool
+        _ password: String, of user: String, for mechanisms: [SaslMechanism], _ validateOnly: Bool
     ) async throws {
         for mechanism in mechanisms {
-            try await client.setPassword(password, of: user, for: mechanism, validateOnly: isRehearsal)
+            try await client.setPassword(password, of: user, for: mechanism, validateOnly: validateOnly)
         }
     }
 }
@@ -121,17 +122,17 @@ private struct PasswordReport: Report {
     let verb: String
     /// nil: the caller knows it.
     let password: String?
-    let isRehearsal: Bool
+    let validateOnly: Bool
     let advice: String?
 
     var document: Document {
         .fields(
-            [.init("name", .text(name)), .init(verb, .bool(!isRehearsal))]
+            [.init("name", .text(name)), .init(verb, .bool(!validateOnly))]
                 + (password.map { [.init("password", .text($0))] } ?? []))
     }
 
     func lines(on terminal: Terminal) -> [String] {
-        if isRehearsal { return ["would have \(verb) user \(name)".printable] }
+        if validateOnly { return ["would have \(verb) user \(name)".printable] }
         let what = verb == "created" ? "created user \(name)" : "changed the password of \(name)"
         let news = password.map { ["password: \($0)", "It is shown this once."] } ?? []
         return [what.printable] + news + (advice.map { [$0.printable] } ?? [])

@@ -56,13 +56,13 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         }
     }
 
-    func run(_ node: NodeSession, in surroundings: Surroundings) async throws {
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let info = try await node.client.clusterInfo()
-        if finalize || rollback { return try await changeLevels(info, node, surroundings) }
+        if finalize || rollback { return try await changeLevels(info, node, context) }
         let nodes = UpgradePlan.nodes(of: info).filter { only?.includes($0.role) ?? true }
-        if confirmation.dryRun {
+        if confirmation.validateOnly {
             let report = UpgradeReport(nodes: nodes, steps: [], connection: connection)
-            return try surroundings.show(report, as: outputOptions.output)
+            return try context.show(report, as: outputOptions.output)
         }
         if restartCommand == nil, let controller = nodes.first(where: { $0.role == .controller }) {
             throw Failure.usage(
@@ -71,57 +71,57 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
                     "Say how with --restart-command, or restart the controllers by hand and add --only brokers."
                 ])
         }
-        try surroundings.confirm(
+        try context.confirm(
             [
                 "This restarts \(nodes.map(\.description).joined(separator: ", ")) of \(node.address.text), one after "
                     + "the other."
             ], "Restart them?", unless: confirmation.yes)
         let roster = try Roster(node.client, info, at: node.address)
         let restart = RollingRestart(
-            roster: roster, surroundings: surroundings, connection: connection, restartCommand: restartCommand,
+            roster: roster, context: context, connection: connection, restartCommand: restartCommand,
             patience: .milliseconds(timeout.milliseconds))
         let result: Result<[RollingRestart.Step], any Error>
         do { result = .success(try await restart.run(nodes)) } catch { result = .failure(error) }
         await roster.close()
         let report = UpgradeReport(nodes: nodes, steps: try result.get(), connection: connection)
-        try surroundings.show(report, as: outputOptions.output)
+        try context.show(report, as: outputOptions.output)
     }
 
     private func changeLevels(
-        _ info: Admin.ClusterInfoResponse, _ node: NodeSession, _ surroundings: Surroundings
+        _ info: Admin.ClusterInfoResponse, _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
         let updates =
             try await rollback
-            ? lowestLevels(of: info.features, node, surroundings) : UpgradePlan.finalLevels(of: info.features)
+            ? lowestLevels(of: info.features, node, context) : UpgradePlan.finalLevels(of: info.features)
         guard !updates.isEmpty else {
-            return try surroundings.show(FeatureListReport(features: info.features), as: outputOptions.output)
+            return try context.show(FeatureListReport(features: info.features), as: outputOptions.output)
         }
         let list = updates.map { "\($0.name) to level \($0.level)" }.joined(separator: ", ")
         var features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback, validateOnly: true)
-        if confirmation.dryRun {
-            surroundings.console.note("would set \(list)".printable)
+        if confirmation.validateOnly {
+            context.console.note("would set \(list)".printable)
         } else {
             let consequence = rollback ? "" : " The version before this one cannot be gone back to without --rollback."
-            try surroundings.confirm(
+            try context.confirm(
                 ["This sets \(list) for the whole cluster.\(consequence)"], "Change the levels?",
                 unless: confirmation.yes)
             features = try await node.client.updateFeatures(updates, allowsDowngrade: rollback)
         }
-        try surroundings.show(FeatureListReport(features: features), as: outputOptions.output)
+        try context.show(FeatureListReport(features: features), as: outputOptions.output)
     }
 
     /// The lowest level of each feature that the cluster accepts; tells which features cannot go down, and why.
     ///
     /// - Throws: the reason itself where none can.
     private func lowestLevels(
-        of features: [Admin.FeatureInfo], _ node: NodeSession, _ surroundings: Surroundings
+        of features: [Admin.FeatureInfo], _ node: NodeSession, _ context: CommandEnvironment
     ) async throws -> [Admin.FeatureUpdate] {
         var updates: [Admin.FeatureUpdate] = []
         var refusals: [RPCError] = []
         for feature in features {
             var refusal: RPCError?
             for update in UpgradePlan.lowerLevels(of: feature) {
-                refusal = try await rehearse(update, node)
+                refusal = try await validateDowngrade(update, node)
                 if refusal == nil {
                     updates.append(update)
                     break
@@ -130,12 +130,14 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
             if let refusal { refusals.append(refusal) }
         }
         if updates.isEmpty, let refusal = refusals.first { throw refusal }
-        for refusal in refusals { surroundings.console.tell(connection.repeated(in: refusal.message)) }
+        for refusal in refusals { context.console.tell(connection.repeated(in: refusal.message)) }
         return updates
     }
 
     /// Why the cluster does not go down to a level; nil when it would.
-    private func rehearse(_ update: Admin.FeatureUpdate, _ node: NodeSession) async throws(RPCError) -> RPCError? {
+    private func validateDowngrade(_ update: Admin.FeatureUpdate, _ node: NodeSession) async throws(RPCError)
+        -> RPCError?
+    {
         do throws(RPCError) {
             _ = try await node.client.updateFeatures([update], allowsDowngrade: true, validateOnly: true)
             return nil

@@ -18,7 +18,7 @@ struct RollingRestart {
     private static let calm = Duration.seconds(3)
 
     let roster: Roster
-    let surroundings: Surroundings
+    let context: CommandEnvironment
     let connection: ConnectionOptions
     /// Restarts a node; nil asks brokers to stop, for their supervisor to start them again.
     let restartCommand: String?
@@ -26,12 +26,12 @@ struct RollingRestart {
     let patience: Duration
 
     func run(_ nodes: [UpgradeNode]) async throws -> [Step] {
-        let progress = Progress("upgrading", on: surroundings)
+        let progress = Progress("upgrading", on: context)
         defer { progress.finish() }
         var steps: [Step] = []
         for (index, node) in nodes.enumerated() {
             guard !Task.isCancelled else {
-                surroundings.console.tell("stopped before \(node)", advice: ["Go on with the same command."])
+                context.console.tell("stopped before \(node)", advice: ["Go on with the same command."])
                 throw CancellationError()
             }
             let share = Double(index) / Double(nodes.count)
@@ -47,7 +47,7 @@ struct RollingRestart {
             steps.append(Step(node: node, elapsed: .now - start))
             progress.finish()
             let took = Units.duration(milliseconds: (ContinuousClock.now - start).nanoseconds / 1_000_000)
-            surroundings.console.note("\(node) is back and in sync after \(took)")
+            context.console.note("\(node) is back and in sync after \(took)")
         }
         return steps
     }
@@ -117,17 +117,17 @@ struct RollingRestart {
     private func finishing(
         _ node: UpgradeNode, _ progress: Progress, _ work: @escaping @Sendable () async throws -> Void
     ) async throws {
-        surroundings.lastWords.prepare {
+        context.lastWords.prepare {
             progress.finish()
-            surroundings.console.tell("\(node) may be down: nobody waits for it any more", advice: remedies(for: node))
+            context.console.tell("\(node) may be down: nobody waits for it any more", advice: remedies(for: node))
         }
-        defer { surroundings.lastWords.prepare(nil) }
+        defer { context.lastWords.prepare(nil) }
         let task = Task { try await work() }
         try await withTaskCancellationHandler {
             try await task.value
         } onCancel: {
             progress.finish()
-            surroundings.console.tell("stopping as soon as \(node) is back; Ctrl-C again stops at once")
+            context.console.tell("stopping as soon as \(node) is back; Ctrl-C again stops at once")
         }
     }
 

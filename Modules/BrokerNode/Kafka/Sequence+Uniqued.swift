@@ -5,7 +5,7 @@ extension Sequence {
     ///
     /// For what a request names: who names one thing a million times gets one answer, or a small request could ask for more
     /// than memory holds.
-    func withoutRepeats<Key: Hashable>(of key: (Element) -> Key) -> [Element] {
+    func uniqued<Key: Hashable>(on key: (Element) -> Key) -> [Element] {
         var seen: Set<Key> = []
         return filter { seen.insert(key($0)).inserted }
     }

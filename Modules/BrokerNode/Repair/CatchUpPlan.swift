@@ -5,26 +5,26 @@ package import WireProtocol
 
 /// What a replica that comes back from a crash does next, before it leads: whom it waits for, and whose records it takes.
 ///
-/// Facts go in, steps come out; `CatchUps` asks and copies.
+/// Facts go in, steps come out; `CatchUpDriver` asks and copies.
 /// - SeeAlso: docs/decisions/0016-repair.md
-package struct CatchUp: Sendable {
+package struct CatchUpPlan: Sendable {
     package enum Step: Equatable, Sendable {
         /// Ask these where their logs end. Who does not answer is waited for until its time is up.
         case ask([NodeID])
         /// Take over what this one has up to an offset, exclusive. No other step comes until that has ended.
-        case take(NodeID, upTo: Offset)
+        case copy(NodeID, upTo: Offset)
         case lead
     }
 
     /// How long a replica is waited for that metadata knows to have all that was committed: it may be starting as well, and
     /// has a whole log to look through.
-    package static let memberPatienceMilliseconds: Int64 = 30_000
+    package static let memberTimeoutMilliseconds: Int64 = 30_000
     /// How long one is waited for that may have been left behind.
-    package static let otherPatienceMilliseconds: Int64 = 3_000
+    package static let otherTimeoutMilliseconds: Int64 = 3_000
 
     private let peers: [NodeID]
     private let members: [NodeID]
-    private var stands: [NodeID: ReplicaStand] = [:]
+    private var ends: [NodeID: ReplicaLogEnd] = [:]
     /// They have given all that they had, or cannot.
     private var finished: [NodeID] = []
     private var since: Instant
@@ -43,34 +43,34 @@ package struct CatchUp: Sendable {
     }
 
     /// - Precondition: nothing is being taken.
-    package mutating func step(own: ReplicaStand, hasDamage: Bool, at now: Instant) -> Step {
+    package mutating func step(own: ReplicaLogEnd, hasDamage: Bool, at now: Instant) -> Step {
         precondition(source == nil, "a step while records of \(source ?? .none) are taken")
         let silent = peers.filter { peer in
-            guard stands[peer] == nil, !finished.contains(peer) else { return false }
+            guard ends[peer] == nil, !finished.contains(peer) else { return false }
             let isMember = members.contains(peer)
-            let patience = isMember ? Self.memberPatienceMilliseconds : Self.otherPatienceMilliseconds
-            return now < since.advanced(byMilliseconds: patience)
+            let timeout = isMember ? Self.memberTimeoutMilliseconds : Self.otherTimeoutMilliseconds
+            return now < since.advanced(byMilliseconds: timeout)
         }
         guard silent.isEmpty else { return .ask(silent) }
         // Of equals, the one that has failed least: a disk may answer everything but the piece that is needed.
-        let best = peers.filter { !finished.contains($0) }.compactMap { peer in stands[peer].map { (peer, $0) } }
+        let best = peers.filter { !finished.contains($0) }.compactMap { peer in ends[peer].map { (peer, $0) } }
             .max { ($0.1, -lossCounts[$0.0, default: 0]) < ($1.1, -lossCounts[$1.0, default: 0]) }
         // Of equals, a peer has what a damaged log claims and cannot prove.
-        guard let (peer, stand) = best, stand > own || (stand == own && hasDamage && !hasTaken) else { return .lead }
+        guard let (peer, end) = best, end > own || (end == own && hasDamage && !hasTaken) else { return .lead }
         source = peer
-        return .take(peer, upTo: stand.logEnd)
+        return .copy(peer, upTo: end.logEnd)
     }
 
     /// Whether a peer has records from there on: it may have what is damaged before.
-    package func isPassed(_ offset: Offset) -> Bool { stands.values.contains { $0.logEnd > offset } }
+    package func isPassed(_ offset: Offset) -> Bool { ends.values.contains { $0.logEnd > offset } }
 
     /// A peer said where its log ends.
-    package mutating func told(_ stand: ReplicaStand, by peer: NodeID) {
-        if peer != source { stands[peer] = stand }
+    package mutating func told(_ end: ReplicaLogEnd, by peer: NodeID) {
+        if peer != source { ends[peer] = end }
     }
 
     /// All that the source had when it was asked was taken over. Who answered meanwhile may have more.
-    package mutating func taken() {
+    package mutating func copyFinished() {
         guard let peer = source else { preconditionFailure("nobody to take from") }
         finished.append(peer)
         (source, hasTaken) = (nil, true)
@@ -79,7 +79,7 @@ package struct CatchUp: Sendable {
     /// The source did not answer: it is asked anew where its log ends, and waited for as long as at first.
     package mutating func lost(at now: Instant) {
         guard let peer = source else { preconditionFailure("nobody to lose") }
-        stands[peer] = nil
+        ends[peer] = nil
         lossCounts[peer, default: 0] += 1
         (source, since) = (nil, now)
     }
@@ -93,7 +93,7 @@ package struct CatchUp: Sendable {
 }
 
 /// How far a replica's log goes. The greater one has all that was ever committed that the other has, if both were in sync.
-package struct ReplicaStand: Comparable, Sendable {
+package struct ReplicaLogEnd: Comparable, Sendable {
     package let latestEpoch: LeaderEpoch
     package let logEnd: Offset
 
@@ -106,7 +106,7 @@ package struct ReplicaStand: Comparable, Sendable {
         self.init(latestEpoch: response.latestEpoch, logEnd: response.logEndOffset)
     }
 
-    package static func < (left: ReplicaStand, right: ReplicaStand) -> Bool {
+    package static func < (left: ReplicaLogEnd, right: ReplicaLogEnd) -> Bool {
         (left.latestEpoch, left.logEnd) < (right.latestEpoch, right.logEnd)
     }
 }

@@ -10,7 +10,7 @@ internal import Transactions
 
 /// Drives the transaction coordinator of one partition of `__transaction_state`: loads it from the log, writes what it
 /// decides, sends its markers, hands its answers to those who asked, and keeps its time.
-final class TransactionShell {
+final class TransactionCoordinatorDriver {
     private let partition: Partition
     private unowned let shard: BrokerShard
     private(set) var coordinator: TransactionCoordinator
@@ -19,7 +19,7 @@ final class TransactionShell {
     private var effects: [TransactionEffect] = []
     private let timer = DeadlineTimer()
     private(set) var isLoaded = false
-    private var hasResigned = false
+    private var isStopped = false
     /// The one that is being taken, and those that came of it.
     private var events = Deque<TransactionEvent>()
     private var deliveries: [MarkerTicket: MarkerDelivery] = [:]
@@ -44,8 +44,8 @@ final class TransactionShell {
     }
 
     /// This broker does not coordinate these transactions any more; everything pending is answered so.
-    func resign() {
-        hasResigned = true
+    func stop() {
+        isStopped = true
         step(.resigned)
         for delivery in deliveries.values { delivery.cancel() }
         deliveries = [:]
@@ -77,7 +77,7 @@ final class TransactionShell {
             }
             waiting(reply)
         case .append(let records, let ticket):
-            shard.keep(records.map { $0.encoded() }, in: partition) { [weak self] failure in
+            shard.appendInternal(records.map { $0.encoded() }, in: partition) { [weak self] failure in
                 self?.step(failure.map { .appendFailed(ticket, $0) } ?? .appended(ticket))
             }
         case .allocateProducerID:
@@ -103,7 +103,7 @@ final class TransactionShell {
     /// leader.
     func load() {
         shard.replay(
-            partition, while: { [weak self] in self?.hasResigned == false },
+            partition, while: { [weak self] in self?.isStopped == false },
             { [weak self] batch in try self?.replay(batch) }
         ) { [weak self] in
             guard let self else { return }

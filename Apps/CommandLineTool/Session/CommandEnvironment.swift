@@ -3,7 +3,7 @@
 package import Foundation
 
 /// The world around one run of the tool, so that a test can be that world.
-package struct Surroundings: Sendable {
+package struct CommandEnvironment: Sendable {
     package var console: Console
     package var terminal: Terminal
     package var environment: [String: String]
@@ -21,9 +21,9 @@ package struct Surroundings: Sendable {
         self.input = input
     }
 
-    static func ofProcess() -> Surroundings {
+    static func ofProcess() -> CommandEnvironment {
         let environment = ProcessInfo.processInfo.environment
-        return Surroundings(
+        return CommandEnvironment(
             console: .ofProcess(), terminal: .ofProcess(environment: environment), environment: environment)
     }
 

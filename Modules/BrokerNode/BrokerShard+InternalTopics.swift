@@ -7,16 +7,16 @@ internal import Replication
 
 extension BrokerShard {
     /// How long what this broker keeps in an internal topic may wait for its replicas: Kafka's `offsets.commit.timeout.ms`.
-    private static let keepMilliseconds: Int64 = 5_000
+    private static let internalAppendMilliseconds: Int64 = 5_000
 
     /// Writes a batch of this broker's own into a partition of an internal topic that it leads.
     ///
     /// - Parameter done: Told nil when every in-sync replica has the batch; at once, and nothing is written, while there are too
     ///   few of them.
-    func keep(_ batch: Batch, in partition: Partition, then done: @escaping (AppendFailure?) -> Void) {
+    func appendInternal(_ batch: Batch, in partition: Partition, then done: @escaping (AppendFailure?) -> Void) {
         if let leader = partition.leader, leader.isUnderMinInSync { return done(.notEnoughReplicas) }
         guard batch.bytes.count <= Int(batchByteCountLimit) else { return done(.recordsTooLarge) }
-        let terms = AppendTerms(acks: .all, deadline: now.advanced(byMilliseconds: Self.keepMilliseconds))
+        let terms = AppendTerms(acks: .all, deadline: now.advanced(byMilliseconds: Self.internalAppendMilliseconds))
         stage(batch, in: partition, terms, at: wallClock) { result in
             switch result {
             case .success: done(nil)
@@ -25,10 +25,10 @@ extension BrokerShard {
         }
     }
 
-    /// Writes records as one batch, as `keep(_:in:then:)` does.
+    /// Writes records as one batch, as `appendInternal(_:in:then:)` does.
     ///
     /// - Parameter producer: Whose transaction they are part of.
-    func keep(
+    func appendInternal(
         _ records: [(key: SharedBytes, value: SharedBytes?)], of producer: BatchProducer = .none,
         codec: Codec = .none, in partition: Partition,
         then done: @escaping (AppendFailure?) -> Void
@@ -36,7 +36,7 @@ extension BrokerShard {
         let wall = wallClock
         var builder = BatchBuilder(codec: codec, producer: producer, isTransactional: producer != .none)
         for record in records { builder.append(timestamp: wall, key: record.key, value: record.value) }
-        keep(builder.build(using: codecs.compressor), in: partition, then: done)
+        appendInternal(builder.build(using: codecs.compressor), in: partition, then: done)
     }
 }
 

@@ -51,7 +51,7 @@ struct PendingAppend: Sendable {
 }
 
 /// What all groups of a coordinator work with: limits, the time of this step, timers, chance, appends and effects.
-struct Desk: Sendable {
+struct StepContext: Sendable {
     let limits: GroupLimits
     var entropy: Entropy
     var now = Instant(nanoseconds: 0)

@@ -6,7 +6,7 @@ import Primitives
 import WireProtocol
 
 /// The way from a broker to the controllers over the network of the simulator.
-final class SimulatedUplink: ControllerLink {
+final class SimulatedControllerConnection: ControllerLink {
     private let process: SimulatedProcess
     private unowned let quorum: ControllerQuorum
     unowned var client: ControllerClient!

@@ -9,7 +9,7 @@ extension ShardLoop {
     ///
     /// - Parameter done: Called on the loop if the machine there says that nobody listens. A process that hangs, and a machine that
     ///   is gone or cut off, say nothing; then it is not called.
-    public func knock(
+    public func probeListener(
         at address: NetworkAddress, withinMilliseconds milliseconds: Int64 = 1_000,
         ifNobodyListens done: @escaping () -> Void
     ) {

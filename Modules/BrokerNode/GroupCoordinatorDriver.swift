@@ -11,7 +11,7 @@ internal import StorageEngine
 
 /// Drives the group coordinator of one partition of `__consumer_offsets`: loads it from the log, writes what it decides,
 /// hands its answers to those who asked, and keeps its time.
-final class GroupShell {
+final class GroupCoordinatorDriver {
     private let partition: Partition
     private unowned let shard: BrokerShard
     private(set) var coordinator: GroupCoordinator
@@ -20,7 +20,7 @@ final class GroupShell {
     private var effects: [Effect] = []
     private let timer = DeadlineTimer()
     private(set) var isLoaded = false
-    private var hasResigned = false
+    private var isStopped = false
     /// The one that is being taken, and those that came of it.
     private var events = Deque<Event>()
     /// Records of the log that this version does not know; kept in the log, skipped here.
@@ -50,14 +50,14 @@ final class GroupShell {
     /// Removes offsets of topics that were deleted while nobody coordinated these groups, or while the log took no records:
     /// a later topic of the same name must not begin at them.
     func forgetDeletedTopics() {
-        guard isLoaded, !hasResigned else { return }
+        guard isLoaded, !isStopped else { return }
         let gone = coordinator.committedTopics.filter { shard.image.topic(named: $0) == nil }
         if !gone.isEmpty { topicsDeleted(gone.sorted()) }
     }
 
     /// This broker does not coordinate these groups any more; everything pending is answered so.
-    func resign() {
-        hasResigned = true
+    func stop() {
+        isStopped = true
         step(.resigned)
         timer.cancel(on: shard)
     }
@@ -94,7 +94,7 @@ final class GroupShell {
 
     /// - Parameter producer: Whose transaction the records are part of.
     private func append(_ records: [GroupRecord], _ producer: BatchProducer, _ ticket: AppendTicket) {
-        shard.keep(records.map { $0.encoded() }, of: producer, in: partition) { [weak self] failure in
+        shard.appendInternal(records.map { $0.encoded() }, of: producer, in: partition) { [weak self] failure in
             self?.step(failure.map { .appendFailed(ticket, $0) } ?? .appended(ticket))
         }
     }
@@ -104,7 +104,7 @@ final class GroupShell {
     /// Replays the partition, then serves: once all is committed, because a member must not see offsets go back.
     func load() {
         shard.replay(
-            partition, while: { [weak self] in self?.hasResigned == false },
+            partition, while: { [weak self] in self?.isStopped == false },
             { [weak self] batch in try self?.replay(batch) }
         ) { [weak self] in
             guard let self else { return }

@@ -13,7 +13,7 @@ internal import WireProtocol
 /// acknowledged is on the disk of each of them, unless that disk has lost it. Who has most has all of it, so this one takes
 /// what it lacks from there; a follower that it would otherwise cut never loses the only copy.
 /// - SeeAlso: docs/decisions/0016-repair.md
-final class CatchUps {
+final class CatchUpDriver {
     private static let retryMilliseconds: Int64 = 100
     private static let answerMilliseconds: Int64 = 1_000
     private static let pieceByteCountMax: Int32 = 1 << 20
@@ -21,14 +21,14 @@ final class CatchUps {
 
     private final class Round {
         let partition: Partition
-        var catchUp: CatchUp
+        var catchUp: CatchUpPlan
         /// Peers that have been asked and have not answered.
         var asked: Set<NodeID> = []
         var retry: TimerID?
         /// Since when damage is waited for that a peer may mend.
         var mendingSince: Instant?
 
-        init(_ partition: Partition, _ catchUp: CatchUp) {
+        init(_ partition: Partition, _ catchUp: CatchUpPlan) {
             self.partition = partition
             self.catchUp = catchUp
         }
@@ -51,7 +51,7 @@ final class CatchUps {
         let image = shard.image.partition(partition.id)
         let round = Round(
             partition,
-            CatchUp(
+            CatchUpPlan(
                 peers: (image?.replicas ?? []).filter { $0 != shard.node.id },
                 members: (image?.inSyncReplicas ?? []) + (image?.eligibleLeaderReplicas ?? []), at: shard.now))
         rounds[partition.id] = round
@@ -74,7 +74,7 @@ final class CatchUps {
         guard isUnderWay(round), round.catchUp.source == nil else { return }
         shard.note(diskRefuses: false, round.partition.id)
         let log = round.partition.log
-        let own = ReplicaStand(latestEpoch: log.latestEpoch, logEnd: log.writtenOffset)
+        let own = ReplicaLogEnd(latestEpoch: log.latestEpoch, logEnd: log.writtenOffset)
         switch round.catchUp.step(own: own, hasDamage: !log.damages.isEmpty, at: shard.now) {
         case .ask(let silent):
             for peer in silent where round.asked.insert(peer).inserted { askEnd(round, of: peer) }
@@ -83,7 +83,7 @@ final class CatchUps {
                 round?.retry = nil
                 if let self, let round { proceed(round) }
             }
-        case .take(let peer, let end): takeOver(round, from: peer, upTo: end)
+        case .copy(let peer, let end): copyRecords(round, from: peer, upTo: end)
         case .lead: lead(round)
         }
     }
@@ -105,7 +105,7 @@ final class CatchUps {
             guard case .success(let answer) = answer, answer.response.outcome != .notHere,
                 answer.response.outcome != .unspecified
             else { return }
-            round.catchUp.told(ReplicaStand(answer.response), by: peer)
+            round.catchUp.told(ReplicaLogEnd(answer.response), by: peer)
             proceed(round)
         }
     }
@@ -119,16 +119,16 @@ final class CatchUps {
 
     // MARK: Taking over
 
-    private func takeOver(_ round: Round, from peer: NodeID, upTo end: Offset) {
+    private func copyRecords(_ round: Round, from peer: NodeID, upTo end: Offset) {
         do throws(LogFault) {
             // The peer has all that this log claims: what cannot be proven here is taken from there.
             try shard.cutUnprovable(round.partition)
         } catch {
             shard.noteFault(error)
-            return whenDiskTakes(round) { [self] in takeOver(round, from: peer, upTo: end) }
+            return whenDiskTakes(round) { [self] in copyRecords(round, from: peer, upTo: end) }
         }
         let next = round.partition.log.writtenOffset
-        guard next < end else { return taken(round) }
+        guard next < end else { return finishCopy(round) }
         shard.logger.notice(
             "\(round.partition.folder): broker \(peer) has records up to \(end), this one to \(next): taking them over")
         compare(round, with: peer, upTo: end)
@@ -152,12 +152,12 @@ final class CatchUps {
 
     private func copy(_ round: Round, from peer: NodeID, upTo end: Offset) {
         let next = round.partition.log.writtenOffset
-        guard next < end else { return taken(round) }
+        guard next < end else { return finishCopy(round) }
         guard shard.directory == .healthy else {
             return whenDiskTakes(round) { [self] in copy(round, from: peer, upTo: end) }
         }
         ask(round, peer, next..<end, byteCountMax: Self.pieceByteCountMax) { [self] bytes in
-            take(bytes, for: round, from: peer, upTo: end)
+            handleCopied(bytes, for: round, from: peer, upTo: end)
         }
     }
 
@@ -174,12 +174,12 @@ final class CatchUps {
                 return whenDiskTakes(round) { [self] in copy(round, from: peer, upTo: end) }
             }
             round.partition.discarded()
-            take(bytes, for: round, from: peer, upTo: end)
+            handleCopied(bytes, for: round, from: peer, upTo: end)
         }
     }
 
-    private func take(_ bytes: SharedBytes, for round: Round, from peer: NodeID, upTo end: Offset) {
-        switch take(bytes, into: round.partition) {
+    private func handleCopied(_ bytes: SharedBytes, for round: Round, from peer: NodeID, upTo end: Offset) {
+        switch appendCopied(bytes, into: round.partition) {
         case .taken:
             shard.note(diskRefuses: false, round.partition.id)
             copy(round, from: peer, upTo: end)
@@ -189,7 +189,7 @@ final class CatchUps {
     }
 
     /// What became of records that a peer gave.
-    private enum Taking {
+    private enum CopyOutcome {
         case taken
         /// They do not belong here.
         case unfit
@@ -197,7 +197,7 @@ final class CatchUps {
         case faulty
     }
 
-    private func take(_ bytes: SharedBytes, into partition: Partition) -> Taking {
+    private func appendCopied(_ bytes: SharedBytes, into partition: Partition) -> CopyOutcome {
         let before = partition.log.writtenOffset
         do {
             let next = try partition.beginInside(bytes, at: before, at: shard.wallClock, on: shard.disk)
@@ -252,8 +252,8 @@ final class CatchUps {
 
     // MARK: Ending
 
-    private func taken(_ round: Round) {
-        round.catchUp.taken()
+    private func finishCopy(_ round: Round) {
+        round.catchUp.copyFinished()
         proceed(round)
     }
 

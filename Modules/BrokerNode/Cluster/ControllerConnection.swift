@@ -7,7 +7,7 @@ internal import Transport
 internal import WireProtocol
 
 /// The way from this broker to the controllers of its cluster, made before there are shards.
-final class Uplink: @unchecked Sendable {
+final class ControllerConnection: @unchecked Sendable {
     // Proof of @unchecked: `stored` is touched on `loop` only, which `client` and `start` check.
     private let loop: ShardLoop
     private var stored: ControllerClient?

@@ -6,7 +6,7 @@ import Transport
 import WireProtocol
 
 /// Says what a record waits for that is not stored at once.
-struct Impatience {
+struct DelayNotice {
     private static let patience = Duration.seconds(2)
     /// For each question: a broker that hangs may be what is waited for.
     private static let answerMilliseconds: Int64 = 1_000

@@ -4,8 +4,8 @@ internal import Coordinator
 public import Primitives
 
 /// What only the active controller knows of the cluster, for its metrics.
-public struct ClusterStanding: Sendable, Equatable {
-    public let voters: [VoterStanding]
+public struct ClusterStatus: Sendable, Equatable {
+    public let voters: [VoterStatus]
     /// Partitions of the whole cluster that nobody leads.
     public let offlinePartitionCount: Int
     public let unfencedBrokerCount: Int
@@ -13,7 +13,7 @@ public struct ClusterStanding: Sendable, Equatable {
 }
 
 /// How far a voter of the metadata quorum is.
-public struct VoterStanding: Sendable, Equatable {
+public struct VoterStatus: Sendable, Equatable {
     public let id: NodeID
     /// Metadata records that are not on its disk yet.
     public let lagRecordCount: Int64
@@ -25,21 +25,21 @@ extension QuorumController {
     /// nil where this controller is not active.
     ///
     /// - Complexity: O(brokers + voters).
-    public var clusterStanding: ClusterStanding? {
+    public var clusterStatus: ClusterStatus? {
         guard isActive else { return nil }
         let brokers = image.brokers()
         let fencedCount = brokers.count(where: \.isFenced)
-        return ClusterStanding(
-            voters: voterStandings,
+        return ClusterStatus(
+            voters: voterStatuses,
             offlinePartitionCount: image.partitionCount - brokers.reduce(0) { $0 + image.leaderCount(on: $1.id) },
             unfencedBrokerCount: brokers.count - fencedCount, fencedBrokerCount: fencedCount)
     }
 
-    private var voterStandings: [VoterStanding] {
+    private var voterStatuses: [VoterStatus] {
         let replicas = core.replicas
         return core.voters.voters.compactMap { voter in
             replicas.first { voter.matches($0.key) }.map { replica in
-                VoterStanding(
+                VoterStatus(
                     id: voter.id, lagRecordCount: max(0, logEndOffset.distance(from: replica.durableEnd)),
                     silentMilliseconds: time.now.milliseconds(since: replica.lastAnswered))
             }
