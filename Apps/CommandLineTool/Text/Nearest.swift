@@ -28,32 +28,3 @@ package enum Nearest {
         return rows[left.count][right.count]
     }
 }
-
-/// Names with `*` and `?`, as shells match them.
-package struct NamePattern: Sendable {
-    private let pattern: [Character]
-
-    package init(_ text: String) { pattern = Array(text) }
-
-    package func matches(_ name: String) -> Bool {
-        let name = Array(name)
-        var (position, index) = (0, 0)
-        // Where to go on when the last star has to take one character more.
-        var retry: (star: Int, position: Int)?
-        while position < name.count {
-            if index < pattern.count, pattern[index] == "*" {
-                retry = (index, position)
-                index += 1
-            } else if index < pattern.count, pattern[index] == "?" || pattern[index] == name[position] {
-                position += 1
-                index += 1
-            } else if let (star, last) = retry {
-                retry = (star, last + 1)
-                (index, position) = (star + 1, last + 1)
-            } else {
-                return false
-            }
-        }
-        return pattern[index...].allSatisfy { $0 == "*" }
-    }
-}

@@ -15,23 +15,6 @@ public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConverti
     public var description: String { String(rawValue) }
 }
 
-/// One end of a connection, as far as it is known.
-public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
-    /// Numeric, without brackets.
-    public let host: String
-    public let port: Int
-
-    public init(host: String, port: Int) {
-        self.host = host
-        self.port = port
-    }
-
-    /// Whether only programs of the same machine get there.
-    public var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" || host == "localhost" }
-
-    public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
-}
-
 /// A connection that carries frames, and its output.
 ///
 /// What is written appears in that order, pieces and files alike. Output collects until `flush` or the end of the
