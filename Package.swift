@@ -92,7 +92,9 @@ let package = Package(
         module("StorageEngine", ["Primitives", "RecordBatch", "CShims"]),
         module("ClusterSecurity", ["Primitives", hashTrees] + crypto),
         module("Governance", ["Primitives"] + collections),
-        module("Coordinator", ["Primitives", "ClusterSecurity", "Governance", hashTrees]),
+        module("Consensus", ["Primitives"]),
+        module("Settings", ["Primitives", "ClusterSecurity"]),
+        module("Metadata", ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", hashTrees]),
         module("Replication", ["Primitives", "RecordBatch"]),
         module("Groups", ["Primitives"]),
         module("Transactions", ["Primitives"]),
@@ -108,14 +110,16 @@ let package = Package(
         module(
             "ControllerNode",
             [
-                "Primitives", "ClusterSecurity", "Coordinator", "RecordBatch", "StorageEngine", "WireProtocol",
+                "Primitives", "ClusterSecurity", "Consensus", "Settings", "Metadata", "RecordBatch", "StorageEngine",
+                "WireProtocol",
                 "Transport",
             ]),
         module(
             "BrokerNode",
             [
                 "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Replication",
-                "ClusterSecurity", "Coordinator", "Groups", "Transactions", "Governance", "Transport", "TokenCheck",
+                "ClusterSecurity", "Settings", "Metadata", "Groups", "Transactions", "Governance", "Transport",
+                "TokenCheck",
                 "Telemetry", "ControllerNode", "SchemaRegistry",
             ] + collections),
 
@@ -147,7 +151,7 @@ let package = Package(
         module(
             "Portal",
             [
-                "Primitives", "Governance", "ClusterSecurity", "Coordinator", "SchemaRegistry", "TokenCheck",
+                "Primitives", "Governance", "ClusterSecurity", "Settings", "SchemaRegistry", "TokenCheck",
                 "WireProtocol",
                 "Transport", "AdminClient", "MyelinClient", "Tables", "HTTPRouting", logging,
                 .product(name: "NIOCore", package: "swift-nio"), .product(name: "Mustache", package: "swift-mustache"),
@@ -158,7 +162,7 @@ let package = Package(
         .target(
             name: "Composition",
             dependencies: [
-                "BrokerNode", "CShims", "ControllerNode", "Coordinator", "ClusterSecurity", "Telemetry", "Transport",
+                "BrokerNode", "CShims", "ControllerNode", "Settings", "ClusterSecurity", "Telemetry", "Transport",
                 "RegistryServer", "WireProtocol",
                 logging,
                 arguments, yaml,
@@ -166,28 +170,29 @@ let package = Package(
             path: "Apps/Composition", swiftSettings: strict),
         .executableTarget(
             name: "myelin-broker",
-            dependencies: ["Composition", "BrokerNode", "Coordinator", "Transport", logging, arguments],
+            dependencies: ["Composition", "BrokerNode", "Settings", "Transport", logging, arguments],
             path: "Apps/broker", swiftSettings: strict),
         .executableTarget(
             name: "myelin-controller",
             dependencies: [
-                "Composition", "ClusterSecurity", "ControllerNode", "Coordinator", "Primitives", "Transport", logging,
+                "Composition", "ClusterSecurity", "ControllerNode", "Settings", "Metadata", "Primitives", "Transport",
+                logging,
                 arguments,
             ],
             path: "Apps/controller", swiftSettings: strict),
         .target(
             name: "PortalProcess",
             dependencies: [
-                "Composition", "ClusterSecurity", "ControllerNode", "Coordinator", "Portal", "Transport", logging,
+                "Composition", "ClusterSecurity", "ControllerNode", "Settings", "Portal", "Transport", logging,
             ],
             path: "Apps/PortalProcess", swiftSettings: strict),
         .executableTarget(
-            name: "myelin-portal", dependencies: ["Composition", "Coordinator", "PortalProcess", arguments],
+            name: "myelin-portal", dependencies: ["Composition", "PortalProcess", arguments],
             path: "Apps/portal", swiftSettings: strict),
         .executableTarget(
             name: "myelin-standalone",
             dependencies: [
-                "Composition", "BrokerNode", "Coordinator", "Portal", "PortalProcess", "Transport", logging, arguments,
+                "Composition", "BrokerNode", "Settings", "Portal", "PortalProcess", "Transport", logging, arguments,
             ],
             path: "Apps/standalone", swiftSettings: strict),
 
@@ -196,7 +201,7 @@ let package = Package(
             dependencies: [
                 "AdminClient", "MyelinClient", "WireProtocol", "Transport", "Primitives", "ClusterSecurity",
                 "RecordBatch",
-                "Coordinator", "StorageEngine", arguments, yaml, .product(name: "X509", package: "swift-certificates"),
+                "Settings", "StorageEngine", arguments, yaml, .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"), .product(name: "Crypto", package: "swift-crypto"),
             ], path: "Apps/CommandLineTool", swiftSettings: strict),
         .executableTarget(
@@ -223,7 +228,8 @@ let package = Package(
         .target(
             name: "SimulatedCluster",
             dependencies: [
-                "Primitives", "RecordBatch", "StorageEngine", "Coordinator", "Replication", "Groups", "Transactions",
+                "Primitives", "RecordBatch", "StorageEngine", "Consensus", "Settings", "Metadata", "Replication",
+                "Groups", "Transactions",
                 "ControllerNode", "BrokerNode", "WireProtocol", "KafkaProtocol", "Transport", "Simulation",
             ],
             path: "Tests/SimulatedCluster", swiftSettings: strict),
@@ -239,7 +245,9 @@ let package = Package(
         tests("WireProtocol", ["Primitives"]),
         tests("StorageEngine", ["Primitives", "RecordBatch", "Simulation", "CShims"]),
         tests("ClusterSecurity", ["Primitives"]),
-        tests("Coordinator", ["Primitives", "ClusterSecurity", "Governance"], exclude: ["Raft/Scenarios"]),
+        tests("Consensus", ["Primitives"], exclude: ["Scenarios"]),
+        tests("Settings", ["Primitives"]),
+        tests("Metadata", ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings"]),
         tests("Replication", ["Primitives", "RecordBatch"]),
         tests("Groups", ["Primitives"], exclude: ["Scenarios", "Vectors"]),
         tests("Transactions", ["Primitives"]),
@@ -250,15 +258,19 @@ let package = Package(
         tests("Telemetry", ["Primitives", logging]),
         tests(
             "ControllerNode",
-            ["Primitives", "Coordinator", "StorageEngine", "RecordBatch", "WireProtocol", "Transport", "Simulation"]),
+            [
+                "Primitives", "Consensus", "Settings", "Metadata", "StorageEngine", "RecordBatch", "WireProtocol",
+                "Transport", "Simulation",
+            ]),
         .target(
             name: "TestNode",
-            dependencies: ["AdminClient", "BrokerNode", "ControllerNode", "Coordinator", "Primitives", "Transport"],
+            dependencies: ["AdminClient", "BrokerNode", "ControllerNode", "Settings", "Primitives", "Transport"],
             path: "Tests/TestNode", swiftSettings: strict),
         tests(
             "BrokerNode",
             [
-                "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Coordinator", "Groups",
+                "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Settings", "Metadata",
+                "Groups",
                 "ClusterSecurity", "Transport", "Telemetry", "ControllerNode", "AdminClient", "TestNode", "Simulation",
             ]),
         tests("AdminClient", ["Primitives", "WireProtocol", "Transport"]),

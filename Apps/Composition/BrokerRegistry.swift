@@ -2,9 +2,9 @@
 
 public import BrokerNode
 import ControllerNode
-import Coordinator
 import Logging
 public import RegistryServer
+import Settings
 import Transport
 import WireProtocol
 

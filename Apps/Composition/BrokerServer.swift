@@ -3,9 +3,9 @@
 import BrokerNode
 import ClusterSecurity
 import ControllerNode
-package import Coordinator
 import Foundation
 import Logging
+package import Settings
 import Telemetry
 package import Transport
 

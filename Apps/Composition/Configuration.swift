@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Coordinator
 import Foundation
+package import Settings
 import Yams
 
 /// Gathers settings from where people put them.

@@ -2,8 +2,8 @@
 
 package import BrokerNode
 package import ControllerNode
-package import Coordinator
 package import Logging
+package import Settings
 import Telemetry
 
 /// Where a process writes what happens: stderr, in the form and from the level that its settings ask for.

@@ -2,8 +2,8 @@
 
 import Composition
 import ControllerNode
-import Coordinator
 import Portal
+import Settings
 import Transport
 
 /// Answers operators and their tools over HTTP as a broker does: `/metrics`, `/healthz` and `/readyz`.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Composition
 import ClusterSecurity
+package import Composition
 import ControllerNode
-package import Coordinator
 import Logging
 package import Portal
+package import Settings
 import Transport
 
 /// A portal in a process: what `myelin-portal` runs, and `myelin-standalone` beside its broker.

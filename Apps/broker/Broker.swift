@@ -2,7 +2,7 @@
 
 import ArgumentParser
 import Composition
-import Coordinator
+import Settings
 
 /// The command line of `myelin-broker`.
 struct Broker: AsyncParsableCommand {

@@ -4,7 +4,6 @@ import ArgumentParser
 import ClusterSecurity
 import Composition
 import ControllerNode
-import Coordinator
 
 /// The command line of `myelin-controller`.
 struct Controller: ParsableCommand {

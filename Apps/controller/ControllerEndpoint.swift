@@ -2,7 +2,7 @@
 
 import Composition
 import ControllerNode
-import Coordinator
+import Settings
 import Transport
 
 /// Answers operators and their tools over HTTP as a broker does: `/metrics`, `/healthz` and `/readyz`.

@@ -2,8 +2,8 @@
 
 import Composition
 import ControllerNode
-import Coordinator
 import Logging
+import Settings
 import Telemetry
 import Transport
 

@@ -3,8 +3,8 @@
 import ArgumentParser
 import Composition
 import ControllerNode
-import Coordinator
 import Foundation
+import Metadata
 import Primitives
 
 /// `myelin-controller format`: says whose a new folder is.

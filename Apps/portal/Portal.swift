@@ -2,7 +2,6 @@
 
 import ArgumentParser
 import Composition
-import Coordinator
 import PortalProcess
 
 /// The command line of `myelin-portal`.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Composition
-import Coordinator
+import Settings
 
 /// Where applications of the portal log in, on a node that everybody else uses without a login.
 enum LoginListener {

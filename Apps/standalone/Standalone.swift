@@ -2,11 +2,11 @@
 
 import ArgumentParser
 import Composition
-import Coordinator
 import Foundation
 import Logging
 import Portal
 import PortalProcess
+import Settings
 import Transport
 
 /// The command line of `myelin-standalone`.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Coordinator
 package import Primitives
+package import Settings
 
 /// What a broker is from start to stop; the same value on all its shards.
 package struct BrokerIdentity: Sendable {

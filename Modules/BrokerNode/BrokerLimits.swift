@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Groups
+package import Settings
 internal import Transactions
 
 /// Bounds of one shard.

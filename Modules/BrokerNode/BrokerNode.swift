@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ControllerNode
-public import Coordinator
 public import Primitives
+public import Settings
 public import StorageEngine
 public import Transport
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Primitives
 internal import RecordBatch
 internal import Replication
+internal import Settings
 
 extension BrokerShard {
     /// How long what this broker keeps in an internal topic may wait for its replicas: Kafka's `offsets.commit.timeout.ms`.

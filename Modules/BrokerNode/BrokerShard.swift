@@ -2,11 +2,12 @@
 
 internal import ClusterSecurity
 package import ControllerNode
-package import Coordinator
 internal import DequeModule
 internal import KafkaProtocol
+package import Metadata
 package import Primitives
 internal import RecordBatch
+internal import Settings
 package import StorageEngine
 internal import Transport
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
 internal import DequeModule
 internal import Groups
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
 internal import Replication

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 internal import Telemetry
 internal import Transport

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import KafkaProtocol
 package import Primitives
 internal import RecordBatch

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import StorageEngine
 
 /// The settings of a topic as its partitions use them: read once for each change, not for each request.

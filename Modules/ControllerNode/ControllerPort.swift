@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+public import Metadata
 
 /// How a broker reaches the controller that decides for the cluster: in its own process, or over the network.
 ///

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+internal import Consensus
+public import Metadata
 public import Primitives
+public import Settings
 public import StorageEngine
 
 #if canImport(Glibc)

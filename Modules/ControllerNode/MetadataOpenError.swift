@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+public import Metadata
 public import Primitives
 public import RecordBatch
 public import StorageEngine

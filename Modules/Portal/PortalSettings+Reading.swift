@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
 internal import FoundationEssentials
+public import Settings
 public import Transport
 
 extension PortalSettings {

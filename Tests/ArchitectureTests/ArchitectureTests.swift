@@ -14,7 +14,9 @@ private let allowed: [String: Set<String>] = [
     "StorageEngine": ["Primitives", "RecordBatch", "CShims", "Glibc"],
     "ClusterSecurity": ["Primitives", "CryptoExtras"],
     "Governance": ["Primitives"],
-    "Coordinator": ["Primitives", "ClusterSecurity", "Governance"],
+    "Consensus": ["Primitives"],
+    "Settings": ["Primitives", "ClusterSecurity"],
+    "Metadata": ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings"],
     "Replication": ["Primitives", "RecordBatch"],
     "Groups": ["Primitives"],
     "Transactions": ["Primitives"],
@@ -28,13 +30,12 @@ private let allowed: [String: Set<String>] = [
     "HTTPRouting": ["Transport", "Hummingbird", "HTTPTypes", "NIOCore", "Logging"],
     "Telemetry": ["Primitives", "Logging", "Glibc"],
     "ControllerNode": [
-        "Primitives", "ClusterSecurity", "Coordinator", "StorageEngine", "RecordBatch", "WireProtocol", "Transport",
-        "Foundation",
-        "FoundationEssentials", "Dispatch", "Glibc",
+        "Primitives", "ClusterSecurity", "Consensus", "Settings", "Metadata", "StorageEngine", "RecordBatch",
+        "WireProtocol", "Transport", "Foundation", "FoundationEssentials", "Dispatch", "Glibc",
     ],
     "BrokerNode": [
         "Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Replication",
-        "Coordinator", "TokenCheck", "SchemaRegistry",
+        "Settings", "Metadata", "TokenCheck", "SchemaRegistry",
         "Groups", "Transactions", "Governance", "Transport", "Telemetry", "ControllerNode", "Logging",
         "FoundationEssentials", "Dispatch", "Glibc",
     ],
@@ -49,7 +50,7 @@ private let allowed: [String: Set<String>] = [
         "Primitives", "RecordBatch", "WireProtocol", "AdminClient", "MyelinClient", "GRDB", "FoundationEssentials",
     ],
     "Portal": [
-        "Primitives", "Governance", "ClusterSecurity", "Coordinator", "SchemaRegistry", "TokenCheck", "WireProtocol",
+        "Primitives", "Governance", "ClusterSecurity", "Settings", "SchemaRegistry", "TokenCheck", "WireProtocol",
         "Transport",
         "AdminClient", "MyelinClient", "Tables", "HTTPRouting", "Hummingbird", "HTTPTypes", "NIOCore", "Mustache",
         "Logging",
@@ -64,9 +65,8 @@ private let anywhere: Set<String> = [
 
 /// Modules that must run unchanged inside a simulator: no world in them.
 private let cores = [
-    "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Coordinator", "Replication", "Groups",
-    "Transactions",
-    "Governance", "SchemaRegistry",
+    "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Consensus", "Settings", "Metadata",
+    "Replication", "Groups", "Transactions", "Governance", "SchemaRegistry",
 ]
 
 /// Words by which a core would reach for the world.

@@ -2,11 +2,12 @@
 
 import BrokerNode
 import ClusterSecurity
-import Coordinator
 import Foundation
 import KafkaProtocol
+import Metadata
 import Primitives
 import RecordBatch
+import Settings
 import StorageEngine
 import Testing
 

@@ -2,9 +2,10 @@
 
 import BrokerNode
 import ClusterSecurity
-import Coordinator
 import KafkaProtocol
+import Metadata
 import Primitives
+import Settings
 import Testing
 
 /// A request that the generator can make up, with what its table says it needs.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
+import Settings
 import Simulation
 import StorageEngine
 

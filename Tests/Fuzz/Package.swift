@@ -50,7 +50,7 @@ let package = Package(
             name: "Telemetry", dependencies: ["Primitives"], path: "Modules/Telemetry/ClientMetrics",
             swiftSettings: strict + instrumented + [.strictMemorySafety()]),
         .target(
-            name: "Coordinator", path: "Modules/Coordinator/Settings", sources: ["TraitPattern.swift"],
+            name: "Settings", path: "Modules/Settings", sources: ["TraitPattern.swift"],
             swiftSettings: strict + instrumented + [.strictMemorySafety()]),
         .target(
             name: "Simulation", dependencies: ["Primitives", "StorageEngine"], path: "Simulation",
@@ -62,7 +62,7 @@ let package = Package(
         fuzzer("RecordBatchFuzz", ["RecordBatch"]),
         fuzzer("RequestFuzz", ["KafkaProtocol"]),
         fuzzer("RPCFuzz", ["WireProtocol"]),
-        fuzzer("ClientMetricsFuzz", ["Coordinator", "Telemetry"]),
+        fuzzer("ClientMetricsFuzz", ["Settings", "Telemetry"]),
         fuzzer("SchemaFuzz", ["SchemaRegistry"]),
         fuzzer("LogFuzz", ["RecordBatch", "StorageEngine", "Simulation"]),
     ]

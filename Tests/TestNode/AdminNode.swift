@@ -3,9 +3,9 @@
 package import AdminClient
 package import BrokerNode
 import ControllerNode
-import Coordinator
 import Foundation
 package import Primitives
+import Settings
 package import Transport
 
 /// A real node on two shards and a temporary folder, its RPC server, and a client of it.

@@ -2,7 +2,7 @@
 
 import AdminClient
 import ArgumentParser
-import Coordinator
+import Settings
 import Transport
 import WireProtocol
 

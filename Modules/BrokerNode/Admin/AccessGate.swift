@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import KafkaProtocol
 internal import Primitives
+internal import Settings
 internal import Transport
 internal import WireProtocol
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 import Synchronization
 public import Transport

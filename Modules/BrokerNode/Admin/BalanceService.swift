@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 internal import WireProtocol
 
@@ -104,7 +104,7 @@ extension Admin.BrokerLoad {
 }
 
 extension Admin.BalanceMove {
-    fileprivate init(_ move: Coordinator.BalanceMove) {
+    fileprivate init(_ move: Metadata.BalanceMove) {
         self.init()
         topic = move.partition.topic
         partition = move.partition.index

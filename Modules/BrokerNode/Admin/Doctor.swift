@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Groups
+internal import Metadata
 internal import Primitives
-internal import Transactions
+internal import Settings
 internal import StorageEngine
 internal import Telemetry
+internal import Transactions
 internal import WireProtocol
 
 /// One thing the doctor looks at. The name is stable: people filter and alert by it.

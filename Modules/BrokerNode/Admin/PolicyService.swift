@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import Governance
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import WireProtocol
 
 extension AdminService {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 
 extension AdminService {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ControllerNode
-package import Coordinator
+package import Metadata
 
 extension BrokerShard {
     /// Elections in one command. Each may write two records, all of a command are committed together, and its answer has to

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 
 /// Whether the disk of this broker does its work: one that fails or hangs must not keep partitions from being led.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-package import Coordinator
+package import Metadata
 internal import Primitives
+package import Settings
 internal import StorageEngine
 
 /// Keeps this broker a member of its cluster: registers it, says regularly that it lives, and takes its leave.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Replication
+internal import Settings
 
 /// Sets the pace at which this broker copies for moves, by what its shards say of those who wait.
 ///

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 
 /// Keeps a broker's compacted partitions compacted: finds out which is next, one pass at a time, and never gives up.

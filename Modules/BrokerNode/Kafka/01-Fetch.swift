@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import Governance
 internal import KafkaProtocol
 internal import Primitives

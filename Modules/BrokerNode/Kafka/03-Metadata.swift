@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import Governance
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 extension BrokerShard {
     /// How long a client waits for a topic that its question creates.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import Groups
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Transactions
 

@@ -2,9 +2,10 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 extension BrokerShard {
     func createTopics(_ request: CreateTopicsRequest, _ context: RequestContext) {

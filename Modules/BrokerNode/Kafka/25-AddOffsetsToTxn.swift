@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Groups
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Transactions
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 
 extension BrokerShard {
     /// Patterns that are listed in one turn of the loop: other clients of the shard do not wait for a long list.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 
 extension BrokerShard {
     func describeUserScramCredentials(_ request: DescribeUserScramCredentialsRequest, _ context: RequestContext) {

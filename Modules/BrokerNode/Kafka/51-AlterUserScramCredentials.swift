@@ -2,8 +2,8 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 
 extension BrokerShard {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import Telemetry
 
 extension BrokerShard {

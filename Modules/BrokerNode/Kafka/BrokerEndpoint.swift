@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 /// Where a client reaches a broker.
 struct BrokerEndpoint {

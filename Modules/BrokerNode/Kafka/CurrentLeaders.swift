@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 
 /// Who leads instead: told with a refusal, so that a client goes there without asking for metadata first (KIP-951).

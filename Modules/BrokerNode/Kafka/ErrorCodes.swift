@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
 internal import Groups
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
+internal import Settings
 internal import StorageEngine
 
 // The only place where refusals and faults become Kafka's error codes and the sentences that go with them.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterSecurity
-internal import Coordinator
 internal import DequeModule
 internal import KafkaProtocol
 package import Primitives
+internal import Settings
 package import Transport
 
 /// One client's connection: requests are worked on as they come, answers leave in the order of the requests.

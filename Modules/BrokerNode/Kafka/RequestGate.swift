@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 
 /// A request that passes the gate before its handler sees it.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import FoundationEssentials
+internal import Metadata
 internal import Primitives
 
 /// A record of `__loss_manifest`: JSON, for whoever has to explain a loss and has a consumer at hand.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Groups
+internal import Metadata
 internal import Primitives
 
 /// How far a group is behind in one partition, for the tool, the metrics and the doctor alike.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 import Synchronization
 internal import Telemetry

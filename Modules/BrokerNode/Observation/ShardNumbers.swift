@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Groups
+internal import Metadata
 internal import Primitives
 internal import StorageEngine
 internal import Transactions

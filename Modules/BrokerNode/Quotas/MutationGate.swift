@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 /// Counts the partitions that a request creates or deletes against the client's quota (KIP-599).
 struct MutationGate {

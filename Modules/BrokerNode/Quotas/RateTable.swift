@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
 internal import Governance
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Synchronization
 internal import Transport
 

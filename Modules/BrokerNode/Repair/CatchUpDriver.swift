@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
 internal import DequeModule
+internal import Metadata
 internal import Primitives
 internal import StorageEngine
 internal import WireProtocol

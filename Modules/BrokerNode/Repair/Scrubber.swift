@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 import Synchronization
 internal import Transport

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 internal import Replication
 internal import StorageEngine
@@ -196,7 +196,7 @@ extension Replicator {
     private func propose(_ asked: ArraySlice<(Partition, Replication.InSyncProposal)>) {
         let command = AlterPartitions(
             broker: shard.node.id, epoch: shard.brokerEpoch,
-            proposals: asked.map { Coordinator.InSyncProposal($0.1, of: $0.0.id) })
+            proposals: asked.map { Metadata.InSyncProposal($0.1, of: $0.0.id) })
         shard.command(command) { [unowned self] result in
             let outcomes = InSyncOutcome.outcomes(of: result, count: asked.count)
             for ((partition, proposal), outcome) in zip(asked, outcomes) {
@@ -220,7 +220,7 @@ extension Replicator {
     }
 }
 
-extension Coordinator.InSyncProposal {
+extension Metadata.InSyncProposal {
     fileprivate init(_ proposal: Replication.InSyncProposal, of partition: PartitionID) {
         self.init(
             partition: partition, leaderEpoch: proposal.leaderEpoch, partitionEpoch: proposal.partitionEpoch,
@@ -242,7 +242,7 @@ extension InSyncOutcome {
         }
     }
 
-    private init(_ answer: Result<Coordinator.PartitionState, InSyncRefusal>) {
+    private init(_ answer: Result<Metadata.PartitionState, InSyncRefusal>) {
         self =
             switch answer {
             case .success(let state): .committed(state.partitionEpoch, inSync: state.inSyncReplicas)

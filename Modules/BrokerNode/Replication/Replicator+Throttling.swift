@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 internal import Replication
+internal import Settings
 internal import StorageEngine
 
 /// The bounds that copying to a follower keeps to. Whatever an operator orders for a replica holds alone.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 internal import Primitives
 internal import Replication
+internal import Settings
 internal import StorageEngine
 internal import WireProtocol
 

@@ -2,8 +2,9 @@
 
 public import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 public import Primitives
+internal import Settings
 public import Transport
 
 /// What the schema registry asks of its broker.

@@ -2,10 +2,10 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
 internal import DequeModule
 internal import FoundationEssentials
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import RecordBatch
 internal import StorageEngine

@@ -2,8 +2,8 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
 internal import Primitives
+internal import Settings
 
 /// What a shard tells the audit. Present where the audit is on.
 ///

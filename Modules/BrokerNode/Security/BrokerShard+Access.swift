@@ -2,7 +2,7 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 
 extension BrokerShard {
     /// Whether a client may do something; yes to all where access is not controlled.

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
-internal import Coordinator
 internal import Crypto
 internal import FoundationEssentials
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Synchronization
 public import Transport
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-package import Coordinator
+package import Settings
 
 /// A listener as its clients see it.
 package struct KafkaListener: Sendable {

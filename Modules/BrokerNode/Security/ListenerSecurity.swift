@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ControllerNode
-internal import Coordinator
+internal import Settings
 internal import Transport
 
 extension KafkaListener {

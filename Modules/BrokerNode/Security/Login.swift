@@ -2,9 +2,10 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 /// How far the client of a SASL listener has come in proving who it is.
 struct Login {

@@ -2,8 +2,9 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
-internal import Coordinator
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Synchronization
 internal import TokenCheck
 internal import Transport

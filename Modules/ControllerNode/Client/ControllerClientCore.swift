@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+internal import Consensus
+public import Metadata
 public import Primitives
 public import WireProtocol
 

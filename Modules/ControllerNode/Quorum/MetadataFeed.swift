@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Consensus
+internal import Metadata
 public import Primitives
 public import WireProtocol
 

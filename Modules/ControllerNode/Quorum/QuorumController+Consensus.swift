@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Consensus
+internal import Metadata
 internal import Primitives
+internal import Settings
 
 extension QuorumController {
     /// Steps the consensus and carries out what it decides, in order.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+public import Consensus
 public import Primitives
 public import WireProtocol
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+public import Consensus
+public import Metadata
 public import Primitives
 internal import RecordBatch
+public import Settings
 public import StorageEngine
 
 /// The metadata after a commit.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+public import Consensus
+public import Metadata
 public import Primitives
 
 /// Both clocks, read once for each round of work.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Coordinator
+internal import Consensus
+internal import Metadata
 internal import Primitives
 
 /// The metadata as of one offset, and the quorum as of there: a `.checkpoint` file.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Coordinator
+internal import Consensus
 internal import Foundation
+public import Metadata
 public import Primitives
+public import Settings
 public import StorageEngine
 public import Transport
 internal import WireProtocol

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
-public import Coordinator
+public import Settings
 public import Transport
 
 /// How a node proves itself to others over RPC, and whom it serves there: `myelin.rpc.tls`.

@@ -48,7 +48,7 @@ extension Controller {
         }
     }
 
-    /// One message of the consensus, encoded by `Coordinator/Raft`, in the attachment.
+    /// One message of the consensus, encoded by `Consensus`, in the attachment.
     public struct RaftItem: Message {
         public init() {}
 

@@ -2,9 +2,9 @@
 
 import AdminClient
 import BrokerNode
-import Coordinator
 import Foundation
 import Primitives
+import Settings
 import TestNode
 import Testing
 import Transport

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
-import Coordinator
 import KafkaProtocol
+import Metadata
 import Primitives
 import Simulation
 import StorageEngine

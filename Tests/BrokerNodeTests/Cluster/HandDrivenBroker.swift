@@ -2,8 +2,9 @@
 
 import BrokerNode
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
+import Settings
 import Simulation
 import StorageEngine
 import Transport

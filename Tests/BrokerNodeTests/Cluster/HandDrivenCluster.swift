@@ -3,10 +3,11 @@
 import BrokerNode
 import ClusterSecurity
 import ControllerNode
-import Coordinator
 import KafkaProtocol
+import Metadata
 import Primitives
 import RecordBatch
+import Settings
 import Testing
 
 /// Brokers of one shard each, without controllers: the test writes the metadata and moves the clock.

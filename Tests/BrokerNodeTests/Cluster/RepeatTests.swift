@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import KafkaProtocol
+import Metadata
 import Primitives
 import Simulation
 import StorageEngine

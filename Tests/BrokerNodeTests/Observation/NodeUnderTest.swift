@@ -2,8 +2,8 @@
 
 import BrokerNode
 import ControllerNode
-import Coordinator
 import Foundation
+import Settings
 import Transport
 
 /// A node of two shards on a folder that goes with it.

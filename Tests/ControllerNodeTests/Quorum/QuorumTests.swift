@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Consensus
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
 import Simulation
 import StorageEngine

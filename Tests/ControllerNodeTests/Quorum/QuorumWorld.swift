@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Consensus
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
+import Settings
 import Simulation
 import StorageEngine
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ControllerNode
-import Coordinator
 import Foundation
+import Metadata
 import Primitives
+import Settings
 import Synchronization
 import Testing
 import Transport

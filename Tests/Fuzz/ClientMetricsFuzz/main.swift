@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import Harness
 import Primitives
+import Settings
 import Telemetry
 
 // Feeds arbitrary bytes to what reads metrics of clients (KIP-714). The first byte chooses what the rest is:

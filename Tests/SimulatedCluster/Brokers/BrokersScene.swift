@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
+import Consensus
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
 import RecordBatch
 import Replication
+import Settings
 import Simulation
 import StorageEngine
 import WireProtocol

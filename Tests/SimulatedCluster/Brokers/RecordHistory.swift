@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
-import Coordinator
 import Primitives
 import RecordBatch
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ControllerNode
-import Coordinator
+import Metadata
 import Primitives
 import WireProtocol
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Metadata
 import Primitives
 
 /// Holds controllers to what they publish and to what they told their clients.

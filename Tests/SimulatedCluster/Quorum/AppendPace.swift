@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Consensus
 import Primitives
 
 /// Holds a leader to few appends after a refusal: those that overtake the first are refused as well, and refusals breed.

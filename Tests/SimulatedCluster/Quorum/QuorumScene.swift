@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Consensus
 import Primitives
 import Simulation
 import StorageEngine

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Metadata
 import Primitives
 
 /// Where disks were damaged and have not been mended: no more at a time than a cluster promises to survive.

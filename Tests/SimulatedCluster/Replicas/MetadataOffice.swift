@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Metadata
 import Primitives
+import Settings
 import Simulation
 
 /// The controller of a scene that is about brokers: decides with the real decisions, and keeps what it decided on a log

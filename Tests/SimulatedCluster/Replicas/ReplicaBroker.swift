@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import Groups
+import Metadata
 import Primitives
 import RecordBatch
 import Replication
+import Settings
 import Simulation
 import StorageEngine
 
@@ -260,7 +261,7 @@ final class ReplicaBroker {
         guard let epoch, let wanted = partition.withLeader({ $0.nextProposal(at: process.now) }), let wanted else {
             return
         }
-        let proposal = Coordinator.InSyncProposal(
+        let proposal = Metadata.InSyncProposal(
             partition: partition.id, leaderEpoch: wanted.leaderEpoch, partitionEpoch: wanted.partitionEpoch,
             inSyncReplicas: wanted.members.map { member in
                 .init(member.node, epoch: member.node == id ? epoch : BrokerEpoch(member.brokerEpoch))
@@ -274,7 +275,7 @@ final class ReplicaBroker {
     }
 
     private static func outcome(
-        _ outcome: AlterPartitions.Outcome?, of proposal: Coordinator.InSyncProposal, by leader: NodeID
+        _ outcome: AlterPartitions.Outcome?, of proposal: Metadata.InSyncProposal, by leader: NodeID
     ) -> InSyncOutcome {
         guard let outcome else { return .unknown }
         guard case .success(let results) = outcome, let result = results.first else { return .stale }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import Groups
+import Metadata
 import Primitives
+import Settings
 import Simulation
 import StorageEngine
 import Transactions

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Metadata
 import Primitives
 import StorageEngine
 import Transactions

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import Groups
 import Primitives
 import StorageEngine

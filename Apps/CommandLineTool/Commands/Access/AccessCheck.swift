@@ -3,8 +3,8 @@
 import AdminClient
 import ArgumentParser
 import ClusterSecurity
-import Coordinator
 import Primitives
+import Settings
 import WireProtocol
 
 struct AccessCheck: ParsableCommand, NodeCommand {

@@ -2,7 +2,7 @@
 
 import AdminClient
 import ArgumentParser
-import Coordinator
+import Settings
 import WireProtocol
 
 struct ConfigAlter: ParsableCommand, NodeCommand {

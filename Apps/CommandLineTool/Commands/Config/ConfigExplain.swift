@@ -2,8 +2,8 @@
 
 import AdminClient
 import ArgumentParser
-import Coordinator
 import Primitives
+import Settings
 import WireProtocol
 
 struct ConfigExplain: ParsableCommand, ToolCommand {

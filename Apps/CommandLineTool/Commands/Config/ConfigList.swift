@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Coordinator
+import Settings
 
 struct ConfigList: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
+import Settings
 
 /// One thing that the portal is to do so that it has what files declare.
 struct Change: Sendable {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Coordinator
 import Foundation
 import Primitives
+import Settings
 
 /// What files say that there should be. What they do not name stays as it is.
 struct DeclaredState {

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// 128 random bits that name one start of a process: a broker that comes back has another one.
+public struct IncarnationID: Hashable, Sendable, Codable, CustomStringConvertible {
+    public let high: UInt64
+    public let low: UInt64
+
+    public init(high: UInt64, low: UInt64) {
+        self.high = high
+        self.low = low
+    }
+
+    public static func random(using entropy: inout Entropy) -> IncarnationID {
+        IncarnationID(high: entropy.next(), low: entropy.next())
+    }
+
+    /// 22 characters of URL-safe base64, as Kafka prints its ids.
+    public var description: String { TopicID(high: high, low: low).description }
+}
