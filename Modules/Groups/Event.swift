@@ -22,7 +22,7 @@ public enum Event: Equatable, Sendable {
     case timePassed
 }
 
-/// What the shell must do, in order.
+/// What the driver must do, in order.
 public enum Effect: Equatable, Sendable {
     /// Answer the request. Each token is answered once.
     case reply(RequestToken, GroupReply)

@@ -187,7 +187,7 @@ public struct GroupCoordinator: Sendable {
 
     /// Committed offsets of a group that the log has acknowledged, sorted by topic and partition; nil for no such group.
     ///
-    /// With the log end offsets and timestamps of the partitions the shell makes exact lag of them.
+    /// With the log end offsets and timestamps of the partitions the driver makes exact lag of them.
     public func committedOffsets(of group: GroupID) -> [(TopicPartition, CommittedOffset)]? {
         groups[group]?.offsets.committed
     }

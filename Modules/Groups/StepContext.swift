@@ -123,7 +123,7 @@ struct StepContext: Sendable {
     }
 }
 
-/// Plain counts for the shell to export; they only grow.
+/// Plain counts for the driver to export; they only grow.
 public struct GroupCounts: Equatable, Sendable {
     /// Generations that got their assignments.
     public internal(set) var completedRebalances = 0

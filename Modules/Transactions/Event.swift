@@ -22,7 +22,7 @@ public enum TransactionEvent: Equatable, Sendable {
     case timePassed
 }
 
-/// What the shell must do, in order.
+/// What the driver must do, in order.
 public enum TransactionEffect: Equatable, Sendable {
     /// Answer the request. Each token is answered once.
     case reply(RequestToken, TransactionReply)

@@ -220,7 +220,7 @@ extension TransactionState {
     }
 }
 
-/// Plain counts for the shell to export; they only grow.
+/// Plain counts for the driver to export; they only grow.
 public struct TransactionCounts: Equatable, Sendable {
     public internal(set) var committed = 0
     public internal(set) var aborted = 0
