@@ -5,16 +5,16 @@ internal import Primitives
 public import WireProtocol
 
 extension AdminClient {
-    /// The access rules that `filter` picks, and whether the cluster heeds them.
+    /// The access rules that `filter` selects, and whether the cluster enforces them.
     ///
-    /// - Parameter filter: What is empty picks all.
+    /// - Parameter filter: An empty field matches everything.
     public func accessRules(
         _ filter: Admin.AccessRule = Admin.AccessRule()
     ) async throws(RPCError) -> Admin.AccessListResponse {
         try await call(Admin.accessList, .with { $0.filter = filter })
     }
 
-    /// Adds access rules and removes those that filters pick: all that is asked, or nothing.
+    /// Atomically adds access rules and removes those that `filters` select.
     ///
     /// - Returns: The rules that were removed.
     @discardableResult
@@ -26,12 +26,12 @@ extension AdminClient {
         ).removed
     }
 
-    /// Users who can log in or have a role, by name.
+    /// The users who can log in or have a role, sorted by name.
     public func users() async throws(RPCError) -> [Admin.UserInfo] {
         try await call(Admin.userList, Admin.UserListRequest()).users
     }
 
-    /// Lets a user log in with a password, in place of the one before. The password itself is not sent.
+    /// Sets or replaces a user's password. Only the derived credential is sent, not the password.
     ///
     /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
     public func setPassword(
@@ -51,7 +51,7 @@ extension AdminClient {
             })
     }
 
-    /// Takes a user's password for a mechanism away; connections that were logged in by it end.
+    /// Removes a user's password for a mechanism. Connections that logged in with it are closed.
     public func removePassword(
         of user: String, for mechanism: SaslMechanism, validateOnly: Bool = false
     ) async throws(RPCError) {
@@ -60,7 +60,7 @@ extension AdminClient {
             .with { ($0.name, $0.mechanism, $0.validateOnly) = (user, mechanism.rawValue, validateOnly) })
     }
 
-    /// Makes users members of a role and ends memberships: all that is asked, or nothing.
+    /// Atomically adds members to a role and removes others.
     public func alterRole(
         _ role: String, adding added: [String] = [], removing removed: [String] = [], validateOnly: Bool = false
     ) async throws(RPCError) {

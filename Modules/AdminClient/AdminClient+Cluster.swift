@@ -3,17 +3,17 @@
 public import WireProtocol
 
 extension AdminClient {
-    /// What the cluster is made of, as the node that answers knows it.
+    /// The cluster's nodes and identity, as known to the node that answers.
     public func clusterInfo() async throws(RPCError) -> Admin.ClusterInfoResponse {
         try await call(Admin.clusterInfo, Admin.ClusterInfoRequest())
     }
 
-    /// One verdict and the checks behind it.
+    /// The cluster's overall health and the checks that it is based on.
     public func health() async throws(RPCError) -> Admin.HealthResponse {
         try await call(Admin.health, Admin.HealthRequest())
     }
 
-    /// What is wrong and what to do, worst first.
+    /// Diagnoses the cluster and returns its problems with remedies, worst first.
     ///
     /// - Parameter checks: Names of checks to run; empty runs all.
     public func doctor(checks: [String] = []) async throws(RPCError) -> Admin.DoctorResponse {
@@ -22,7 +22,7 @@ extension AdminClient {
 
     /// The metrics of the node that answers.
     ///
-    /// - Parameter namePrefixes: Families whose name begins so; empty gives all.
+    /// - Parameter namePrefixes: Selects the metric families with these name prefixes; empty selects all.
     public func metrics(namePrefixes: [String] = []) async throws(RPCError) -> Admin.MetricsResponse {
         try await call(Admin.metrics, .with { $0.namePrefixes = namePrefixes })
     }

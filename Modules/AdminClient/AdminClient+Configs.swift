@@ -3,27 +3,25 @@
 public import WireProtocol
 
 extension Admin.ConfigResource {
-    /// A topic.
     public static func topic(_ name: String) -> Self { .with { ($0.type, $0.name) = (.topic, name) } }
-    /// A broker by its id; nil is the default of all brokers.
+    /// A broker by its id; nil means the defaults of all brokers.
     public static func broker(_ id: Int32?) -> Self {
         .with { ($0.type, $0.name) = (.broker, id.map { "\($0)" } ?? "") }
     }
-    /// A subscription to metrics of clients, by its name.
+    /// A client metrics subscription (KIP-714), by its name.
     public static func clientMetrics(_ name: String) -> Self { .with { ($0.type, $0.name) = (.clientMetrics, name) } }
-    /// A consumer group.
     public static func group(_ id: String) -> Self { .with { ($0.type, $0.name) = (.group, id) } }
 }
 
 extension AdminClient {
-    /// Which configs a kind of resource knows, ascending by name, with default and documentation.
+    /// The configs that a kind of resource supports, sorted by name, with their defaults and documentation.
     public func configs(of type: Admin.ConfigResourceType) async throws(RPCError) -> [Admin.ConfigEntry] {
         try await call(Admin.configList, .with { $0.type = type }).entries
     }
 
-    /// The configs of resources, in the order asked.
+    /// The configs of `resources`, in the order requested.
     ///
-    /// - Parameter names: Only these; empty gives all.
+    /// - Parameter names: The configs to return; empty returns all.
     public func describeConfigs(
         _ resources: [Admin.ConfigResource], names: [String] = [], includingDocumentation: Bool = false,
         includingSynonyms: Bool = false
@@ -37,7 +35,7 @@ extension AdminClient {
         return try await call(Admin.configDescribe, request).resources
     }
 
-    /// Changes configs; each resource succeeds or fails alone.
+    /// Changes configs. Each resource succeeds or fails independently.
     public func alterConfigs(
         _ resources: [Admin.ConfigResourceAlteration], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.ConfigOutcome] {
@@ -45,7 +43,7 @@ extension AdminClient {
             .resources
     }
 
-    /// Why a config has the value it has: value, origin, default, documentation, everything it was chosen from.
+    /// Explains a config's value: its origin, default and documentation, and every candidate value.
     public func explainConfig(
         _ name: String, of resource: Admin.ConfigResource
     ) async throws(RPCError) -> Admin.ConfigEntry {

@@ -4,14 +4,14 @@ public import Primitives
 public import WireProtocol
 
 extension AdminClient {
-    /// How replicas and leaderships should lie.
+    /// Plans a balanced placement of replicas and leaders.
     ///
-    /// - Parameter validateOnly: false begins the moves of the plan.
+    /// - Parameter validateOnly: Pass false to start the planned moves.
     public func balance(validateOnly: Bool = true) async throws(RPCError) -> Admin.BalanceResponse {
         try await call(Admin.balance, .with { $0.validateOnly = validateOnly })
     }
 
-    /// Raises or lowers levels of features, all of them or none, and gives all features as they are afterwards.
+    /// Atomically raises or lowers feature levels, and returns all features as they are afterwards.
     public func updateFeatures(
         _ updates: [Admin.FeatureUpdate], allowsDowngrade: Bool = false, validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.FeatureInfo] {
@@ -25,7 +25,7 @@ extension AdminClient {
 
     /// Moves leaderships and replicas away from a broker. Returns when that is decided, not when it is done.
     ///
-    /// - Parameter undo: Lets the broker have partitions again.
+    /// - Parameter undo: Ends the drain, so that the broker can get partitions again.
     public func drainBroker(
         _ id: NodeID, undo: Bool = false, validateOnly: Bool = false
     ) async throws(RPCError) -> Admin.BrokerDrainResponse {
@@ -33,38 +33,39 @@ extension AdminClient {
             Admin.brokerDrain, .with { ($0.brokerID, $0.undo, $0.validateOnly) = (id, undo, validateOnly) })
     }
 
-    /// Asks a broker to hand its leaderships over and to stop. Throws `.notSupported` where its process cannot.
+    /// Asks a broker to hand over its leaderships and stop. Throws `.notSupported` if its process cannot be stopped
+    /// this way.
     public func stopBroker(_ id: NodeID, validateOnly: Bool = false) async throws(RPCError) {
         _ = try await call(Admin.brokerStop, .with { ($0.brokerID, $0.validateOnly) = (id, validateOnly) })
     }
 
-    /// Forgets a broker that has no replicas.
+    /// Removes the registration of a broker that has no replicas.
     public func unregisterBroker(_ id: NodeID, validateOnly: Bool = false) async throws(RPCError) {
         _ = try await call(Admin.brokerUnregister, .with { ($0.brokerID, $0.validateOnly) = (id, validateOnly) })
     }
 
-    /// Adds a controller to the quorum or takes one from it, and gives the controllers as they are afterwards.
+    /// Adds a controller to the quorum or removes one, and returns the controllers as they are afterwards.
     public func changeVoters(_ request: Admin.VoterChangeRequest) async throws(RPCError) -> [Admin.ControllerInfo] {
         try await call(Admin.voterChange, request).controllers
     }
 
-    /// Changes where the replicas of partitions are; each succeeds or fails alone. Returns before the data is there.
+    /// Reassigns replicas. Each partition succeeds or fails independently. Returns before the data has been copied.
     public func movePartitions(
         _ moves: [Admin.PartitionMove], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.PartitionMoveOutcome] {
         try await call(Admin.partitionMove, .with { ($0.moves, $0.validateOnly) = (moves, validateOnly) }).moves
     }
 
-    /// Which replicas are on their way, and how far.
+    /// The reassignments in progress, and how far each has come.
     ///
-    /// - Parameter topics: Only of these; empty gives all.
+    /// - Parameter topics: The topics to include; empty includes all.
     public func partitionMoves(of topics: [String] = []) async throws(RPCError) -> Admin.PartitionMoveListResponse {
         try await call(Admin.partitionMoveList, .with { $0.topics = topics })
     }
 
-    /// Makes partitions change their leader; each succeeds or fails alone.
+    /// Runs leader elections. Each partition succeeds or fails independently.
     ///
-    /// - Parameter partitions: Empty stands for all of the cluster.
+    /// - Parameter partitions: Empty means all partitions in the cluster.
     public func electLeaders(
         of partitions: [Admin.TopicPartitions], _ type: Admin.LeaderElectionType, validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.LeaderElectOutcome] {

@@ -3,23 +3,23 @@
 public import WireProtocol
 
 extension AdminClient {
-    /// One line per group, ascending by id.
+    /// A summary of each group, sorted by id.
     ///
     /// - Parameters:
-    ///   - states: Only groups in these states, Kafka's names; empty gives all.
-    ///   - types: Only groups of these types: `classic`, `consumer`, `share`; empty gives all.
+    ///   - states: The group states to include, by their Kafka names; empty includes all.
+    ///   - types: The group types to include (`classic`, `consumer`, `share`); empty includes all.
     public func groups(
         states: [String] = [], types: [String] = []
     ) async throws(RPCError) -> [Admin.GroupSummary] {
         try await call(Admin.groupList, .with { ($0.states, $0.types) = (states, types) }).groups
     }
 
-    /// Everything about groups but their offsets, in the order asked.
+    /// The details of groups, without their offsets, in the order requested.
     public func describeGroups(_ ids: [String]) async throws(RPCError) -> [Admin.GroupDescription] {
         try await call(Admin.groupDescribe, .with { $0.groupIDs = ids }).groups
     }
 
-    /// Everything about one group but its offsets. Throws `.notFound` when there is none.
+    /// The details of one group, without its offsets. Throws `.notFound` if it does not exist.
     public func describeGroup(_ id: String) async throws(RPCError) -> Admin.GroupDescription {
         try await describeGroups([id]).only(for: "group \(id)")
     }
@@ -27,17 +27,17 @@ extension AdminClient {
     /// How far groups are behind, in records and in milliseconds.
     ///
     /// - Parameters:
-    ///   - ids: Empty asks for all.
-    ///   - topics: Only in these; empty for all.
+    ///   - ids: The groups to include; empty includes all.
+    ///   - topics: The topics to include; empty includes all.
     public func groupLag(
         _ ids: [String] = [], topics: [String] = []
     ) async throws(RPCError) -> [Admin.GroupLag] {
         try await call(Admin.groupLag, .with { ($0.groupIDs, $0.topics) = (ids, topics) }).groups
     }
 
-    /// Moves the committed offsets of a group that has no members; each partition succeeds or fails alone.
+    /// Resets the committed offsets of a group that has no members. Each partition succeeds or fails independently.
     ///
-    /// - Parameter selection: Which partitions; empty takes all of the topics that the group has committed offsets for.
+    /// - Parameter selection: The partitions to reset; empty means all topics that the group has committed offsets for.
     public func resetOffsets(
         of group: String, selection: [Admin.TopicPartitions] = [], to target: Admin.OffsetTarget,
         validateOnly: Bool = false
@@ -51,7 +51,7 @@ extension AdminClient {
         return try await call(Admin.groupOffsetReset, request).partitions
     }
 
-    /// Deletes groups that have no members, with their offsets; each succeeds or fails alone.
+    /// Deletes groups that have no members, with their offsets. Each group succeeds or fails independently.
     public func deleteGroups(
         _ ids: [String], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.GroupOutcome] {

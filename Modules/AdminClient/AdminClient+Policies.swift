@@ -3,12 +3,12 @@
 public import WireProtocol
 
 extension AdminClient {
-    /// What topics must be like, by name of the policy.
+    /// The topic policies, sorted by name.
     public func policies() async throws(RPCError) -> [Admin.TopicPolicy] {
         try await call(Admin.policyList, Admin.PolicyListRequest()).policies
     }
 
-    /// Sets policies, each new or in place of the one of its name, and removes others: all that is asked, or nothing.
+    /// Atomically adds or replaces `policies` by name, and removes those in `removed`.
     public func alterPolicies(
         setting policies: [Admin.TopicPolicy] = [], removing removed: [String] = [], validateOnly: Bool = false
     ) async throws(RPCError) {
@@ -16,12 +16,12 @@ extension AdminClient {
             Admin.policyAlter, .with { ($0.policies, $0.removed, $0.validateOnly) = (policies, removed, validateOnly) })
     }
 
-    /// The rules that a planned topic would break; none: it can be created as far as policies go.
+    /// The rules that a planned topic would break; empty if the policies allow it.
     ///
     /// - Parameters:
     ///   - partitions: nil takes the cluster's default.
     ///   - replication: nil takes the cluster's default.
-    ///   - settings: Name and value of what differs from the defaults.
+    ///   - settings: The settings that differ from the defaults.
     public func testTopic(
         name: String, partitions: Int32? = nil, replication: Int16? = nil, settings: [Admin.ConfigSetting] = []
     ) async throws(RPCError) -> [Admin.PolicyViolation] {
@@ -34,11 +34,11 @@ extension AdminClient {
         return try await testPolicies(on: topic).violations
     }
 
-    /// The rules that a planned topic, or one of those that there are, breaks.
+    /// Checks a planned topic, or all existing topics, against the policies.
     ///
     /// - Parameters:
-    ///   - topic: nil: the topics that there are.
-    ///   - planned: Policies that are not in force yet, each in place of the one of its name.
+    ///   - topic: The planned topic; nil checks the existing topics.
+    ///   - planned: Policies to try out. For this check, each replaces the policy of the same name.
     public func testPolicies(
         _ planned: [Admin.TopicPolicy] = [], on topic: Admin.NewTopic? = nil
     ) async throws(RPCError) -> Admin.PolicyTestResponse {

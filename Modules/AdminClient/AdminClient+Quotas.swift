@@ -3,14 +3,14 @@
 public import WireProtocol
 
 extension AdminClient {
-    /// All client quotas that are set, by user, then client id, then address.
+    /// All client quotas that are set, sorted by user, then client id, then address.
     public func quotas() async throws(RPCError) -> [Admin.QuotaInfo] {
         try await call(Admin.quotaList, Admin.QuotaListRequest()).quotas
     }
 
-    /// Changes quotas of one entity: all that is asked, or nothing.
+    /// Atomically changes the quotas of one entity.
     ///
-    /// - Parameter changes: A limit of nil takes the quota away, which is no error where there is none.
+    /// - Parameter changes: A nil limit removes that quota. It is not an error if there was none.
     public func alterQuotas(
         of entity: [Admin.QuotaEntityPart], _ changes: [Admin.QuotaLimit], validateOnly: Bool = false
     ) async throws(RPCError) {

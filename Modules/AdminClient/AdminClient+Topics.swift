@@ -4,9 +4,9 @@ public import Primitives
 public import WireProtocol
 
 extension AdminClient {
-    /// One line per topic, ascending by name.
+    /// A summary of each topic, sorted by name.
     ///
-    /// - Parameter names: Only these; empty gives all. A name that does not exist comes with an error.
+    /// - Parameter names: The topics to include; empty includes all. An unknown name yields an item with an error.
     public func topics(
         _ names: [String] = [], includingInternal: Bool = false
     ) async throws(RPCError) -> [Admin.TopicSummary] {
@@ -14,24 +14,25 @@ extension AdminClient {
         return try await call(Admin.topicList, request).topics
     }
 
-    /// One line per topic, and the brokers whose numbers are missing in them.
+    /// A summary of each topic, and the brokers whose figures are missing from the summaries.
     public func topicList(includingInternal: Bool = false) async throws(RPCError) -> Admin.TopicListResponse {
         try await call(Admin.topicList, .with { $0.includesInternal = includingInternal })
     }
 
-    /// Everything about topics, in the order asked; a name that does not exist comes with an error.
+    /// The details of topics, in the order requested. An unknown name yields an item with an error.
     public func describeTopics(_ names: [String]) async throws(RPCError) -> [Admin.TopicDescription] {
         try await call(Admin.topicDescribe, .with { $0.topics = names }).topics
     }
 
-    /// Everything about one topic. Throws `.notFound` when there is none.
+    /// The details of one topic. Throws `.notFound` if it does not exist.
     public func describeTopic(_ name: String) async throws(RPCError) -> Admin.TopicDescription {
         try await describeTopics([name]).only(for: "topic \(name)")
     }
 
-    /// Creates topics; each succeeds or fails alone.
+    /// Creates topics. Each topic succeeds or fails independently.
     ///
-    /// - Parameter ignoresPolicies: An exception that was approved; for nodes and super users only.
+    /// - Parameter ignoresPolicies: Skips the policy check, for an approved exception. Reserved for nodes and super
+    ///   users.
     public func createTopics(
         _ topics: [Admin.NewTopic], validateOnly: Bool = false, ignoresPolicies: Bool = false
     ) async throws(RPCError) -> [Admin.TopicOutcome] {
@@ -41,12 +42,12 @@ extension AdminClient {
         return try await call(Admin.topicCreate, request).topics
     }
 
-    /// Creates one topic.
+    /// Creates one topic, and throws if that fails.
     ///
     /// - Parameters:
     ///   - partitions: nil takes the cluster's default.
     ///   - replicationFactor: nil takes the cluster's default.
-    ///   - configs: Name and value of what differs from the defaults.
+    ///   - configs: The configs that differ from the defaults.
     public func createTopic(
         _ name: String, partitions: Int32? = nil, replicationFactor: Int16? = nil,
         configs: [Admin.ConfigSetting] = [], validateOnly: Bool = false
@@ -60,14 +61,14 @@ extension AdminClient {
         return try await createTopics([topic], validateOnly: validateOnly).only(for: "topic \(name)")
     }
 
-    /// Changes configs or adds partitions; each topic succeeds or fails alone.
+    /// Changes configs or adds partitions. Each topic succeeds or fails independently.
     public func alterTopics(
         _ topics: [Admin.TopicAlteration], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.TopicOutcome] {
         try await call(Admin.topicAlter, .with { ($0.topics, $0.validateOnly) = (topics, validateOnly) }).topics
     }
 
-    /// Changes one topic.
+    /// Changes the configs or the partition count of one topic, and throws if that fails.
     public func alterTopic(
         _ name: String, configs: [Admin.ConfigAlteration] = [], partitions: Int32? = nil, validateOnly: Bool = false
     ) async throws(RPCError) -> Admin.TopicOutcome {
@@ -79,14 +80,14 @@ extension AdminClient {
         return try await alterTopics([topic], validateOnly: validateOnly).only(for: "topic \(name)")
     }
 
-    /// Deletes topics with their records; each succeeds or fails alone.
+    /// Deletes topics with their records. Each topic succeeds or fails independently.
     public func deleteTopics(
         _ names: [String], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.TopicOutcome] {
         try await call(Admin.topicDelete, .with { ($0.topics, $0.validateOnly) = (names, validateOnly) }).topics
     }
 
-    /// Deletes the oldest records of partitions; each succeeds or fails alone.
+    /// Deletes the oldest records of partitions. Each partition succeeds or fails independently.
     public func trimPartitions(
         _ partitions: [Admin.PartitionTrim], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.PartitionTrimOutcome] {

@@ -3,11 +3,11 @@
 public import WireProtocol
 
 extension AdminClient {
-    /// Transactional ids of all brokers, ascending.
+    /// The transactional ids on all brokers, sorted.
     ///
     /// - Parameters:
-    ///   - states: Only in these states, Kafka's names; empty gives all.
-    ///   - olderThanMilliseconds: Only transactions that began longer ago.
+    ///   - states: The transaction states to include, by their Kafka names; empty includes all.
+    ///   - olderThanMilliseconds: Includes only transactions that began more than this long ago.
     public func transactions(
         states: [String] = [], olderThanMilliseconds: Int64? = nil
     ) async throws(RPCError) -> [Admin.TransactionDescription] {
@@ -16,12 +16,12 @@ extension AdminClient {
         ).transactions
     }
 
-    /// Everything about transactional ids, in the order asked.
+    /// The details of transactional ids, in the order requested.
     public func describeTransactions(_ ids: [String]) async throws(RPCError) -> [Admin.TransactionDescription] {
         try await call(Admin.transactionDescribe, .with { $0.transactionalIDs = ids }).transactions
     }
 
-    /// Aborts ongoing transactions and fences their producers; each id succeeds or fails alone.
+    /// Aborts ongoing transactions and fences their producers. Each id succeeds or fails independently.
     public func abortTransactions(
         _ ids: [String], validateOnly: Bool = false
     ) async throws(RPCError) -> [Admin.TransactionOutcome] {

@@ -4,21 +4,22 @@ internal import Synchronization
 public import Transport
 public import WireProtocol
 
-/// Asks a node of the cluster what an operator can ask, one typed method per method of the admin catalogue.
+/// A client for administering a cluster, with one typed method for each method of the admin catalogue.
 ///
-/// Connects at the first call and again when the connection was lost. Every method throws `RPCError`, whose `message` says
-/// what is wrong and whose `remedy` what to do; items of one request fail alone, each with its own `error`.
+/// It connects at the first call and reconnects after losing the connection. Every method throws `RPCError`, whose
+/// `message` says what is wrong and whose `remedy` says what to do. The items of one request fail independently, each
+/// with its own `error`.
 public final class AdminClient: Sendable {
-    /// One for each address.
+    /// One RPC client per address.
     private let clients: [RPCClient]
-    /// Which of them carries the calls; counts on.
+    /// Selects the current client, modulo their number. It is incremented when a node fails.
     private let turn = Atomic(0)
     /// How long each call may take.
     public let deadlineMilliseconds: Int64
-    /// Started by this client and ended with it; nil where the caller gave a loop.
+    /// The event loop that this client started and must shut down; nil if the caller supplied a loop.
     private let ownGroup: ShardLoopGroup?
 
-    /// A client on a loop of the caller's.
+    /// Creates a client that runs on the caller's event loop.
     public init(
         address: NetworkAddress, hello: Hello = .client(),
         deadlineMilliseconds: Int64 = RPCClient.callMillisecondsDefault, limits: RPCLimits = RPCLimits(),
@@ -32,9 +33,10 @@ public final class AdminClient: Sendable {
     /// A client with a thread of its own, for tools.
     ///
     /// - Parameters:
-    ///   - address: `host`, `host:port`, `[v6]:port`; the port is 9190 where none is given. Several nodes with commas between.
-    ///   - credentials: What the client proves itself by.
-    /// - Throws: `.invalidRequest` when the address is none.
+    ///   - address: One or more comma-separated addresses: `host`, `host:port` or `[v6]:port`. The default port is
+    ///     9190.
+    ///   - credentials: How the client authenticates.
+    /// - Throws: `.invalidRequest` if an address is not valid.
     public init(
         address: String, hello: Hello = .client(), deadlineMilliseconds: Int64 = RPCClient.callMillisecondsDefault,
         credentials: RPCCredentials = RPCCredentials()
@@ -54,10 +56,10 @@ public final class AdminClient: Sendable {
         ownGroup = group
     }
 
-    /// The client that carries the calls now, for methods of other catalogues.
+    /// The RPC client currently in use, for calling methods of other catalogues.
     public var rpc: RPCClient { clients[turn.load(ordering: .relaxed) % clients.count] }
 
-    /// Ends open calls and the connection. Call it once, last.
+    /// Cancels calls in progress and closes the connections. Call it once, when done with the client.
     public func close() async {
         for client in clients { await client.close() }
         await ownGroup?.shutDown()
@@ -83,7 +85,7 @@ public final class AdminClient: Sendable {
 }
 
 extension RPCErrorCode {
-    /// Whether another node may well answer.
+    /// Whether the error concerns only this node, so that the next call should go to another one.
     fileprivate var isAboutNode: Bool {
         switch self {
         case .connectionLost, .peerSilent, .deadlineExceeded: true
@@ -91,7 +93,7 @@ extension RPCErrorCode {
         }
     }
 
-    /// Whether the call never reached a node that would have done it, so that another one can be asked.
+    /// Whether the call certainly had no effect, so that it is safe to retry on another node.
     fileprivate var provesNothingDone: Bool {
         switch self {
         case .connectionRefused, .unreachable, .handshakeTimeout, .unavailable: true

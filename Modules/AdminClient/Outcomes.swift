@@ -2,9 +2,9 @@
 
 public import WireProtocol
 
-/// One item of an answer that can fail on its own.
+/// One item of a response that can fail independently of the others.
 public protocol AdminOutcome: Sendable {
-    /// Why there is nothing about this item, or nothing was changed; nil when all is well.
+    /// Why this item could not be described or changed; nil on success.
     var error: RPCError? { get }
 }
 
@@ -26,7 +26,7 @@ extension Admin.ConfigDescription: AdminOutcome {}
 extension Admin.ConfigOutcome: AdminOutcome {}
 
 extension AdminOutcome {
-    /// The item itself, or its error thrown.
+    /// Returns the item, or throws its error.
     public func checked() throws(RPCError) -> Self {
         if let error { throw error }
         return self
@@ -41,7 +41,7 @@ extension Sequence where Element: AdminOutcome {
 }
 
 extension Array where Element: AdminOutcome {
-    /// The one item of an answer about one thing, or its error thrown.
+    /// Returns the only item of a response, or throws its error.
     func only(for subject: String) throws(RPCError) -> Element {
         guard let first, count == 1 else {
             throw RPCError(
