@@ -9,7 +9,7 @@
 /// Null when there is no memory; the old block is then untouched.
 void *_Nullable myelin_memory_resize(void *_Nullable memory, size_t byte_count);
 
-/// Frees what `myelin_memory_resize` gave.
+/// Frees memory returned by `myelin_memory_resize`.
 void myelin_memory_free(void *_Nullable memory);
 
 #endif
