@@ -5,7 +5,7 @@
 #include <pthread.h>
 #include <string.h>
 
-// A BIO whose two ends are memory of the caller, so that bytes are not copied into buffers between.
+// A BIO that reads and writes the caller's memory directly, to avoid copies through intermediate buffers.
 
 static size_t least(size_t left, size_t right) { return left < right ? left : right; }
 

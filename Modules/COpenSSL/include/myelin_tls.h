@@ -2,7 +2,8 @@
 #ifndef MYELIN_TLS_H
 #define MYELIN_TLS_H
 
-// The system's OpenSSL 3. Only `Transport` imports it. Below is what Swift cannot say: macros, and a BIO of our own.
+// The system's OpenSSL 3, imported only by `Transport`. Below are wrappers for macros that Swift cannot call, and a
+// custom BIO.
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
@@ -10,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/// Memory that a session reads from and writes to, lent for one call of OpenSSL and moved on by it.
+/// The input and output buffers of a session. They are lent for one OpenSSL call, which advances the pointers.
 typedef struct {
     const uint8_t *input;
     size_t input_count;
@@ -18,21 +19,21 @@ typedef struct {
     size_t output_count;
 } myelin_tls_memory;
 
-/// A context that speaks TLS from `version_min` to `version_max`, and nothing that is known to be weak: no compression,
-/// no renegotiation, and no resumption, because a revoked certificate would be taken on. Null when there is no memory.
+/// Creates a context for TLS versions `version_min` to `version_max`. Compression and renegotiation are disabled as
+/// weak, and so is session resumption, which would keep accepting a revoked certificate. Returns null if out of memory.
 SSL_CTX *myelin_tls_context_new(int version_min, int version_max);
 
-/// Has `session` read and write `memory`, which must outlive it. 0 when there is no memory for that.
+/// Makes `session` read from and write to `memory`, which must outlive it. Returns 0 if out of memory.
 int myelin_tls_attach(SSL *session, myelin_tls_memory *memory);
 
 /// Tells the server which of its names the client means (SNI).
 int myelin_tls_set_server_name(SSL *session, const char *name);
 
-/// Writes `name` as RFC 2253 has it, in UTF-8.
+/// Writes `name` in RFC 2253 form, as UTF-8.
 int myelin_tls_print_name(BIO *target, const X509_NAME *name);
 
-/// Has certificates checked against the revocation lists of `store`. An authority without a list has revoked nothing, and a
-/// list past its date still counts: else every peer would be refused when nobody has renewed it.
+/// Enables checks against the revocation lists of `store`. An authority without a list is treated as having revoked
+/// nothing, and an expired list still applies. Otherwise a list that was not renewed would lock out every peer.
 void myelin_tls_check_revocation(X509_STORE *store);
 
 #endif
