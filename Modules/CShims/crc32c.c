@@ -26,7 +26,7 @@ static uint32_t multiply(uint32_t left, uint32_t right) {
     return product;
 }
 
-// A byte that follows multiplies what came before by x^8. The two xors of checksums cancel out.
+// Each following byte multiplies the earlier checksum by x^8. The initial and final xors cancel out.
 uint32_t myelin_crc32c_shift(uint32_t checksum, uint64_t count) {
     uint32_t power = 0x00800000u;
     for (; count != 0; count >>= 1) {

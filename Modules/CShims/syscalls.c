@@ -11,7 +11,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-// Younger than the C library's headers on Debian 12; the number is the same on every architecture.
+// cachestat is newer than the C library's headers on Debian 12. Its number is the same on every architecture.
 #ifndef SYS_cachestat
 #define SYS_cachestat 451
 #endif
@@ -52,7 +52,7 @@ int myelin_lock_exclusively(int descriptor) {
 }
 
 void myelin_keep_freed_memory(void) {
-    // The largest that glibc allows: every buffer comes from its heaps.
+    // The largest threshold that glibc allows, so that every buffer comes from its heaps instead of mmap.
     mallopt(M_MMAP_THRESHOLD, 32 << 20);
     mallopt(M_TRIM_THRESHOLD, 64 << 20);
 }

@@ -9,8 +9,8 @@
 /// the nine ASCII digits "123456789" give 0xE3069283.
 uint32_t myelin_crc32c(uint32_t previous, const void *bytes, size_t count);
 
-/// What the checksum of a first part adds to that of the whole when `count` bytes follow it:
-/// crc(a b) = shift(crc(a), length of b) ^ crc(b). The steps grow with the number of bits in `count`.
+/// The contribution of a prefix's checksum to that of the whole when `count` bytes follow the prefix: crc(a b) =
+/// shift(crc(a), length of b) ^ crc(b). Takes O(log count) steps.
 uint32_t myelin_crc32c_shift(uint32_t checksum, uint64_t count);
 
 #endif

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// Calls that the Swift overlay of the C library does not show. Each returns a negative errno on failure.
+// System calls that Swift's C library overlay does not expose. Each returns a negative errno on failure.
 
 /// preadv2 with RWF_NOWAIT: the bytes that the page cache has, -EAGAIN when it would wait for the device.
 int64_t myelin_read_nowait(int descriptor, void *target, size_t count, int64_t position);
@@ -13,7 +13,8 @@ int64_t myelin_read_nowait(int descriptor, void *target, size_t count, int64_t p
 /// cachestat(2), Linux 6.5: how many pages that overlap the range are in the page cache. -ENOSYS on older kernels.
 int64_t myelin_cached_page_count(int descriptor, uint64_t position, uint64_t count);
 
-/// fallocate(2) in mode 0: reserves the range and makes the file at least that long. -EOPNOTSUPP where there is none.
+/// fallocate(2) in mode 0: reserves the range and extends the file to cover it. -EOPNOTSUPP if the file system lacks
+/// it.
 int myelin_allocate(int descriptor, int64_t position, int64_t count);
 
 /// A non-blocking, close-on-exec eventfd.
@@ -22,11 +23,11 @@ int myelin_eventfd(void);
 /// Takes an exclusive flock(2) without waiting; -EWOULDBLOCK when another open file holds it.
 int myelin_lock_exclusively(int descriptor);
 
-/// Has malloc keep what is freed instead of giving it back to the system at once: buffers of sockets and frames come and
-/// go by the thousand, and memory that comes anew is cleared page by page. See mallopt(3).
+/// Makes malloc keep freed memory instead of returning it to the system at once. Socket and frame buffers are allocated
+/// and freed by the thousand, and the kernel must zero every page that it hands out again. See mallopt(3).
 void myelin_keep_freed_memory(void);
 
-/// Gives freed memory back to the system, all of it. Threads that allocate meanwhile wait. See malloc_trim(3).
+/// Returns all freed memory to the system. Threads that allocate meanwhile are blocked. See malloc_trim(3).
 void myelin_return_freed_memory(void);
 
 #endif

@@ -6,12 +6,12 @@
 #include <stddef.h>
 #include <stdint.h>
 
-// io_uring behind an opaque type: liburing.h in a module's header breaks other C modules, and half of it is macros.
+// io_uring behind an opaque type, because liburing.h in a module's header breaks other C modules and is half macros.
 
 struct myelin_ring;
 
 struct myelin_ring_completion {
-    /// As given to the push.
+    /// The token that was passed when the operation was queued.
     uint64_t token;
     /// What the call would have returned, or a negative errno.
     int32_t result;
