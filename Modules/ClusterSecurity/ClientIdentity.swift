@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Who sends the requests of one connection, and how that was proved. Travels with every request.
+/// The principal behind a connection and how it authenticated. Every request carries it.
 public struct ClientIdentity: Hashable, Sendable {
-    /// What the client proved itself by.
+    /// How the client authenticated.
     public enum Proof: Hashable, Sendable {
-        /// Nothing: the principal is `Principal.anonymous`.
+        /// The client did not authenticate, and its principal is `Principal.anonymous`.
         case none
         /// A certificate that a trusted authority signed.
         case certificate
         case sasl(SaslMechanism)
     }
 
-    /// A process of the cluster, as its certificate says.
+    /// The kind of cluster process that a certificate names.
     public enum NodeRole: String, Sendable, CaseIterable {
         case broker, controller, portal
     }
@@ -20,9 +20,9 @@ public struct ClientIdentity: Hashable, Sendable {
     public var proof: Proof
     /// Numeric address of the client.
     public var host: String
-    /// Name of the Kafka listener that it came to; `RPC` and `HTTP` for the other ports.
+    /// The name of the Kafka listener that the client connected to; `RPC` or `HTTP` for the other ports.
     public var listener: String
-    /// nil for clients.
+    /// The peer's role if it is a process of the cluster; nil for ordinary clients.
     public var node: NodeRole?
 
     public init(

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Whom access rules and quotas name: `User:orders-service`, `Role:auditors`.
+/// The subject of access rules and quotas, such as `User:orders-service` or `Role:auditors`.
 public struct Principal: Hashable, Sendable, Codable {
     public enum Kind: String, Sendable, Codable {
-        /// A person or a program that proves who it is.
+        /// A person or program that authenticates.
         case user = "User"
-        /// A group of users with the same rights; nobody logs in as one.
+        /// A group of users with the same rights. A client cannot log in as a role.
         case role = "Role"
     }
 
@@ -20,17 +20,17 @@ public struct Principal: Hashable, Sendable, Codable {
     public static func user(_ name: String) -> Principal { Principal(.user, name) }
     public static func role(_ name: String) -> Principal { Principal(.role, name) }
 
-    /// A client that proves nothing, named as in Kafka.
+    /// An unauthenticated client, named as in Kafka.
     public static let anonymous = Principal.user("ANONYMOUS")
-    /// In rules: every user, anonymous ones too.
+    /// In a rule, matches every user, including anonymous ones.
     public static let everybody = Principal.user("*")
 
-    /// Whether this is one user, as whom a client can prove itself: rules read some names as everybody or nobody.
+    /// Whether a client may authenticate as this principal. Roles, the empty name, `*` and `ANONYMOUS` are excluded.
     public var isOneUser: Bool { kind == .user && !name.isEmpty && self != .anonymous && self != .everybody }
 
     /// Reads `User:name` or `Role:name`; the name may hold colons.
     ///
-    /// - Returns: nil for another kind and for an empty name.
+    /// - Returns: nil if the kind is unknown or the name is empty.
     public init?(parsing text: String) {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         guard parts.count == 2, !parts[1].isEmpty, let kind = Kind(rawValue: String(parts[0])) else { return nil }
@@ -43,7 +43,7 @@ extension Principal: CustomStringConvertible {
 }
 
 extension Principal: Comparable {
-    /// Whoever has a name is seldom a role as well.
+    /// Hashes only the name, because a user and a role seldom share one.
     public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
     public static func < (left: Principal, right: Principal) -> Bool {

@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Makes the name of a user of the name in a certificate: Kafka's `ssl.principal.mapping.rules`.
+/// Maps a certificate's distinguished name to a user name, like Kafka's `ssl.principal.mapping.rules`.
 ///
-/// `RULE:^CN=(.*?),.*$/$1/L,DEFAULT`: the first rule whose pattern matches the whole name gives the user, `DEFAULT` the name as it
-/// is. A name that no rule matches is refused.
+/// In `RULE:^CN=(.*?),.*$/$1/L,DEFAULT`, the first rule whose pattern matches the whole name gives the user, and
+/// `DEFAULT` uses the name unchanged. A name that no rule matches is refused.
 public struct PrincipalMapping: Sendable, Hashable {
     private enum Case: Sendable, Hashable { case asItIs, lower, upper }
 
     private struct Rule: Sendable, Hashable {
-        /// nil: every name, as it is.
+        /// Nil for `DEFAULT`, which passes every name through unchanged.
         let pattern: String?
         let replacement: String
         let letterCase: Case
     }
 
-    /// Every name as it is: what `DEFAULT` alone says.
+    /// Uses every name unchanged, like the single rule `DEFAULT`.
     public static let wholeNames = PrincipalMapping(rules: [Rule(pattern: nil, replacement: "", letterCase: .asItIs)])
 
     private let rules: [Rule]
 
     private init(rules: [Rule]) { self.rules = rules }
 
-    /// - Returns: nil for a rule that cannot be read.
+    /// - Returns: nil if a rule is malformed or there is none.
     public init?(parsing text: String) {
         var rules: [Rule] = []
         var rest = Substring(text)
@@ -47,7 +47,7 @@ public struct PrincipalMapping: Sendable, Hashable {
         self.rules = rules
     }
 
-    /// Takes what stands before the next `/` that no backslash precedes.
+    /// Consumes the text up to the next unescaped `/`.
     private static func part(_ rest: inout Substring) -> String? {
         var part = ""
         while let character = rest.popFirst() {
@@ -61,15 +61,15 @@ public struct PrincipalMapping: Sendable, Hashable {
         return nil
     }
 
-    /// Whom a certificate stands for; nil: no rule matches its name, or the rules make no single user of it.
+    /// The principal of a certificate; nil if no rule matches its name or the result is not a valid single user.
     public func principal(ofCertificate name: String) -> Principal? {
         let principal = user(ofCertificate: name).map(Principal.user)
         return principal?.isOneUser == true ? principal : nil
     }
 
-    /// The name that the first matching rule gives the user of a certificate; nil: none matches.
+    /// The user name that the first matching rule produces; nil if no rule matches.
     ///
-    /// - Parameter name: As RFC 2253 writes it: `CN=orders,OU=shop,O=Example`.
+    /// - Parameter name: A distinguished name in RFC 2253 form, such as `CN=orders,OU=shop,O=Example`.
     public func user(ofCertificate name: String) -> String? {
         for rule in rules {
             guard let pattern = rule.pattern else { return name }
@@ -84,7 +84,7 @@ public struct PrincipalMapping: Sendable, Hashable {
         return nil
     }
 
-    /// Puts what groups matched in the place of `$1` and so on.
+    /// Substitutes the captured groups for `$1`, `$2` and so on.
     private static func fill(_ replacement: String, from match: Regex<AnyRegexOutput>.Match) -> String {
         var user = ""
         var rest = Substring(replacement)

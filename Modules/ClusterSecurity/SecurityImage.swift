@@ -4,25 +4,25 @@ internal import HashTreeCollections
 
 /// Access rules, roles and credentials as of one offset of the metadata log.
 ///
-/// A persistent value, as `MetadataImage`: a copy costs a few pointers. `replay` alone changes it.
+/// Like `MetadataImage`, it is a persistent value: a copy costs a few pointers. Only `replay` changes it.
 public struct SecurityImage: Equatable, Sendable {
-    /// The rules by whom they are for, which decides quickly, and the same by what they are about.
+    /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
     var rights: TreeDictionary<Principal, PatternTable<AccessRights>> = [:]
     private var subjects = PatternTable<TreeDictionary<Principal, AccessRights>>(empty: [:])
     private var credentials: TreeDictionary<String, TreeDictionary<SaslMechanism, ScramCredential>> = [:]
     private(set) var shapes = ScramShapes()
-    /// By member; sorted.
+    /// The sorted role names of each member.
     private var roles: TreeDictionary<Principal, [String]> = [:]
     public private(set) var entryCount = 0
-    /// Random bytes, the same on all brokers; empty while nobody can log in.
+    /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
 
-    /// No rules, nobody who can log in.
+    /// An image without rules or credentials.
     public init() {}
 
     public var isEmpty: Bool { entryCount == 0 && credentials.isEmpty && roles.isEmpty }
 
-    /// Applies one record. One that changes nothing is no error.
+    /// Applies one record. A record that changes nothing is ignored.
     public mutating func replay(_ record: SecurityRecord) {
         switch record {
         case .entryAdded(let entry) where !contains(entry): change(entry, by: 1) { $0.insert(entry) }
@@ -61,20 +61,20 @@ public struct SecurityImage: Equatable, Sendable {
         rights[entry.principal]?[entry.pattern].contains(entry) ?? false
     }
 
-    /// Whether any rule, of whomever, is about a resource.
+    /// Whether any rule, for any principal, covers a resource.
     func hasEntries(covering name: String, _ kind: ResourceKind) -> Bool {
         subjects.contains(covering: name, kind) { _ in true }
     }
 
     /// The access rules that a filter picks, sorted.
     ///
-    /// - Complexity: O(n log n), where n is the number of rules about the resource or of the principal that the filter names,
-    ///   and of all rules for one that names neither.
+    /// - Complexity: O(n log n), where n is the number of rules for the resource or principal that the filter names, or
+    ///   of all rules if it names neither.
     public func entries(_ filter: AccessFilter = AccessFilter()) -> [AccessControlEntry] {
         entries(filter, about: patterns(filter)[...])
     }
 
-    /// Those about some patterns, in their order.
+    /// The rules for `patterns` that the filter picks, in the order of the patterns.
     public func entries(_ filter: AccessFilter, about patterns: ArraySlice<ResourcePattern>) -> [AccessControlEntry] {
         var entries: [AccessControlEntry] = []
         for pattern in patterns {
@@ -87,11 +87,11 @@ public struct SecurityImage: Equatable, Sendable {
         return entries
     }
 
-    /// The patterns of the rules that a filter picks, and perhaps more; sorted.
+    /// A sorted superset of the patterns of the rules that a filter picks.
     public func patterns(_ filter: AccessFilter) -> [ResourcePattern] {
         let patterns: [ResourcePattern]
         if let name = filter.name {
-            // Whatever the filter compares with the name: a pattern of that name covers it, too.
+            // This suffices for every kind of match, because a pattern with exactly this name also covers it.
             let kinds = filter.kind.map { [$0] } ?? ResourceKind.allCases
             patterns = kinds.flatMap { subjects.patterns(covering: name, $0) }
         } else if let principal = filter.principal {
@@ -112,7 +112,7 @@ public struct SecurityImage: Equatable, Sendable {
         credentials[user]?[mechanism]
     }
 
-    /// By mechanism, in their order.
+    /// The user's credentials, in the order in which `SaslMechanism` declares its cases.
     public func credentials(of user: String) -> [(mechanism: SaslMechanism, credential: ScramCredential)] {
         SaslMechanism.allCases.compactMap { mechanism in
             credential(of: user, mechanism).map { (mechanism, $0) }
@@ -122,12 +122,12 @@ public struct SecurityImage: Equatable, Sendable {
     /// The roles of a user, sorted.
     public func roles(of member: Principal) -> [String] { roles[member] ?? [] }
 
-    /// Who has which role, by member.
+    /// Each member with its roles, sorted by member.
     public func roleMembers() -> [(member: Principal, roles: [String])] {
         roles.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
     }
 
-    /// Records that make this image from an empty one: credentials, roles, rules.
+    /// The records that rebuild this image from an empty one: decoy secret, credentials, roles, rules.
     public func records() -> [SecurityRecord] {
         let logins = users().flatMap { user in
             credentials(of: user).map { SecurityRecord.scramCredentialChanged(user: user, $0.mechanism, $0.credential) }

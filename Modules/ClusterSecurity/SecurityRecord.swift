@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// One durable fact about who may do what, and how clients prove who they are. Part of the cluster's metadata.
+/// One durable change to access rules, roles or credentials. Part of the cluster's metadata.
 public enum SecurityRecord: Hashable, Sendable {
     case entryAdded(AccessControlEntry)
     case entryRemoved(AccessControlEntry)
-    /// nil: the user cannot log in with the mechanism any more.
+    /// A nil credential removes it, so that the user can no longer log in with this mechanism.
     case scramCredentialChanged(user: String, SaslMechanism, ScramCredential?)
-    /// What unknown users are answered with, so that they look like known ones.
+    /// Sets the secret for the decoy credentials that make unknown users look like known ones.
     case decoySecretSet([UInt8])
     case roleGranted(String, to: Principal)
     case roleRevoked(String, from: Principal)

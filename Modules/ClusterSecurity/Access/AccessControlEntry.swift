@@ -2,11 +2,11 @@
 
 internal import Primitives
 
-/// What access rules protect. Raw values are Kafka's `ResourceType`.
+/// The kinds of resource that access rules protect. Raw values are Kafka's `ResourceType`.
 public enum ResourceKind: Int8, Sendable, CaseIterable, Codable {
     case topic = 2
     case group = 3
-    /// There is one, named `kafka-cluster`.
+    /// The only cluster resource is named `kafka-cluster`.
     case cluster = 4
     case transactionalID = 5
     case delegationToken = 6
@@ -15,7 +15,7 @@ public enum ResourceKind: Int8, Sendable, CaseIterable, Codable {
 
 /// What a client does to a resource. Raw values are Kafka's `AclOperation`.
 public enum AccessOperation: Int8, Sendable, CaseIterable, Codable {
-    /// In rules: every operation.
+    /// In a rule, matches every operation.
     case all = 2
     case read = 3
     case write = 4
@@ -23,7 +23,7 @@ public enum AccessOperation: Int8, Sendable, CaseIterable, Codable {
     case delete = 6
     case alter = 7
     case describe = 8
-    /// What only nodes of the cluster do.
+    /// Operations that only the cluster's own nodes perform.
     case clusterAction = 9
     case describeConfigs = 10
     case alterConfigs = 11
@@ -33,7 +33,7 @@ public enum AccessOperation: Int8, Sendable, CaseIterable, Codable {
 }
 
 extension ResourceKind {
-    /// What clients do to a resource of the kind, in Kafka's order.
+    /// The operations that apply to this kind of resource, in Kafka's order.
     public var operations: [AccessOperation] {
         switch self {
         case .topic: [.read, .write, .create, .delete, .alter, .describe, .describeConfigs, .alterConfigs]
@@ -47,13 +47,13 @@ extension ResourceKind {
     }
 }
 
-/// Names one resource, or all whose names begin alike.
+/// Matches one resource by name, or all resources whose names have a prefix.
 public struct ResourcePattern: Sendable, Codable {
     /// Raw values are Kafka's `PatternType`.
     public enum Match: Int8, Sendable, CaseIterable, Codable {
-        /// The name itself; `*` is every resource of the kind.
+        /// Matches the exact name; `*` matches every resource of the kind.
         case literal = 3
-        /// Every name that begins so.
+        /// Matches every name with this prefix.
         case prefixed = 4
     }
 
@@ -67,7 +67,7 @@ public struct ResourcePattern: Sendable, Codable {
         self.match = match
     }
 
-    /// In a literal pattern: every name.
+    /// In a literal pattern, matches every name.
     public static let wildcard = "*"
     /// The name of the only resource of kind `cluster`.
     public static let clusterName = "kafka-cluster"
@@ -97,7 +97,7 @@ extension ResourcePattern: Hashable, Comparable {
     }
 }
 
-/// One rule: a principal may, or may not, do something to what a pattern covers.
+/// One access rule (ACL): allows or denies a principal an operation on the resources that a pattern covers.
 public struct AccessControlEntry: Hashable, Sendable, Codable {
     /// Raw values are Kafka's `AclPermissionType`.
     public enum Permission: Int8, Sendable, CaseIterable, Codable {
@@ -108,7 +108,7 @@ public struct AccessControlEntry: Hashable, Sendable, Codable {
 
     public var pattern: ResourcePattern
     public var principal: Principal
-    /// Numeric address that the client comes from, spelled as the system does; `*`: any.
+    /// The client's numeric address in canonical form, or `*` for any.
     public var host: String
     public var operation: AccessOperation
     public var permission: Permission
@@ -128,14 +128,15 @@ public struct AccessControlEntry: Hashable, Sendable, Codable {
 }
 
 extension AccessControlEntry {
-    /// A host as rules have it, so that `2001:DB8:0::7` is the client `2001:db8::7`; what is no address stays.
+    /// Canonicalizes a host, so that a rule for `2001:DB8:0::7` matches `2001:db8::7`. Other text is returned
+    /// unchanged.
     static func spelled(_ host: String) -> String {
         host == everyHost ? host : NumericAddress.canonical(host) ?? host
     }
 }
 
 extension AccessControlEntry: Comparable {
-    /// By pattern, then principal, host, permission and operation.
+    /// Sorts by pattern, then principal, host, permission and operation.
     public static func < (left: AccessControlEntry, right: AccessControlEntry) -> Bool {
         if left.pattern != right.pattern { return left.pattern < right.pattern }
         if left.principal != right.principal { return left.principal < right.principal }

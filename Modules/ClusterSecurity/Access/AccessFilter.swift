@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Picks access rules; what is nil picks all.
+/// Selects access rules. A nil field matches everything.
 public struct AccessFilter: Hashable, Sendable, Codable {
     /// How the name of a filter is compared.
     public enum Match: Int8, Sendable, CaseIterable, Codable {
-        /// With the names of patterns of either kind.
+        /// Matches literal and prefixed patterns with exactly this name.
         case any = 1
-        /// With what patterns cover: those that decide about the resource of that name.
+        /// Matches every pattern that covers a resource with this name.
         case covering = 2
         case literal = 3
         case prefixed = 4

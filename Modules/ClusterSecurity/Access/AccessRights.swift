@@ -8,7 +8,7 @@ struct OperationSet: OptionSet, Hashable, Sendable {
 
     init(_ operation: AccessOperation) { rawValue = 1 << UInt16(operation.rawValue) }
 
-    /// Operations whose permission includes `operation` (Kafka's rule: who may read, write, delete or alter may describe).
+    /// The operations that, when allowed, imply `operation`. As in Kafka, read, write, delete and alter imply describe.
     static func allowing(_ operation: AccessOperation) -> OperationSet {
         let own = OperationSet(operation).union(OperationSet(.all))
         return switch operation {
@@ -18,13 +18,13 @@ struct OperationSet: OptionSet, Hashable, Sendable {
         }
     }
 
-    /// Operations whose refusal includes `operation`.
+    /// The operations that, when denied, also deny `operation`.
     static func denying(_ operation: AccessOperation) -> OperationSet { [Self(operation), Self(.all)] }
 
     var operations: [AccessOperation] { AccessOperation.allCases.filter { contains(OperationSet($0)) } }
 }
 
-/// What one principal may and may not do to what one pattern covers.
+/// The rules of one principal for one pattern.
 struct AccessRights: Equatable, Sendable {
     /// The rules of one host with one permission.
     private struct Part: Equatable, Sendable {
@@ -38,7 +38,7 @@ struct AccessRights: Equatable, Sendable {
 
     var isEmpty: Bool { parts.isEmpty }
 
-    /// Whether any of the operations has the permission for clients from a host.
+    /// Whether a rule gives `permission` for any of `operations` to clients from `host`.
     func have(
         _ permission: AccessControlEntry.Permission, _ operations: OperationSet, from host: String
     ) -> Bool {
@@ -73,7 +73,7 @@ struct AccessRights: Equatable, Sendable {
         if parts[place].operations.isEmpty { parts.remove(at: place) }
     }
 
-    /// Sorted.
+    /// The rules as entries, sorted by host, permission and operation.
     func entries(_ pattern: ResourcePattern, _ principal: Principal) -> [AccessControlEntry] {
         parts.flatMap { part in
             part.operations.operations.map {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The words of Kafka's tools for the parts of access rules.
+/// A part of an access rule that has a name in Kafka's command-line tools.
 public protocol AccessWord: CaseIterable {
     var word: String { get }
 }
@@ -67,7 +67,7 @@ extension AccessControlEntry.Permission: AccessWord {
 }
 
 extension AccessControlEntry {
-    /// The command that adds the rule, as a shell takes it whatever the names are.
+    /// The CLI command that adds this rule, quoted so that any name is safe in a shell.
     public var command: String {
         func quoted(_ name: String) -> String { "'" + name.replacing("'", with: "'\\''") + "'" }
         var words = "myelin acl \(permission.word) --\(principal.kind.rawValue.lowercased()) \(quoted(principal.name))"

@@ -2,13 +2,13 @@
 
 internal import HashTreeCollections
 
-/// What the settings of a cluster say about access.
+/// The cluster's authorization settings.
 public struct AccessPolicy: Hashable, Sendable {
-    /// May do everything, whatever the rules say.
+    /// Principals that may do everything, regardless of the rules.
     public var superUsers: Set<Principal>
-    /// A resource that no rule is about may be used by everybody.
+    /// Whether every client may use a resource that no rule covers.
     public var allowsWithoutEntries: Bool
-    /// Everybody may do everything still; what the rules would refuse is only told.
+    /// Whether everything is allowed, and requests that the rules would deny are only reported.
     public var isRehearsal: Bool
 
     public init(superUsers: Set<Principal> = [], allowsWithoutEntries: Bool = false, isRehearsal: Bool = false) {
@@ -18,10 +18,10 @@ public struct AccessPolicy: Hashable, Sendable {
     }
 }
 
-/// Says who may do what: a pure function of settings and metadata.
+/// Decides what a client may do, as a pure function of settings and metadata.
 ///
-/// Rules of the user, of `User:*` and of the user's roles count alike. One that denies wins over all that allow; without one
-/// that allows the answer is no.
+/// The rules for the user, for `User:*` and for the user's roles all apply. A deny rule wins over every allow rule, and
+/// access is denied if no rule allows it.
 public struct Authorizer: Sendable {
     public var policy: AccessPolicy
     public var image: SecurityImage
@@ -38,7 +38,7 @@ public struct Authorizer: Sendable {
         policy.isRehearsal || grants(client, operation, kind, name)
     }
 
-    /// The same as if it were no rehearsal.
+    /// Like `allows`, but applies the rules even if the policy only reports denials.
     public func grants(
         _ client: ClientIdentity, _ operation: AccessOperation, _ kind: ResourceKind, _ name: String
     ) -> Bool {
@@ -55,7 +55,7 @@ public struct Authorizer: Sendable {
         return isAllowed || policy.allowsWithoutEntries && !image.hasEntries(covering: name, kind)
     }
 
-    /// The same for the cluster itself.
+    /// Whether the client may perform `operation` on the cluster resource.
     public func allows(_ client: ClientIdentity, _ operation: AccessOperation) -> Bool {
         allows(client, operation, .cluster, ResourcePattern.clusterName)
     }
@@ -64,7 +64,7 @@ public struct Authorizer: Sendable {
     ///
     /// - Complexity: O(rules of the client).
     public func allowsAny(_ client: ClientIdentity, _ operation: AccessOperation, _ kind: ResourceKind) -> Bool {
-        // No resource has this in its name, so no rule narrower than the one that is asked about covers it.
+        // No real name contains NUL, so this probe is covered only by the pattern under test and by wider ones.
         let other = "\0"
         if allows(client, operation, kind, other) { return true }
         return subjects(of: client).contains { subject in
@@ -83,7 +83,8 @@ public struct Authorizer: Sendable {
         operations.reduce(0) { allows(client, $1, kind, name) ? $0 | 1 << Int32($1.rawValue) : $0 }
     }
 
-    /// Whether rules do not count: a node of the cluster, or a client whose name or role the settings give all rights.
+    /// Whether the client bypasses the rules: it is a node of the cluster, or its user or one of its roles is a super
+    /// user.
     public func isSuper(_ client: ClientIdentity) -> Bool {
         if client.node != nil { return true }
         guard !policy.superUsers.isEmpty else { return false }

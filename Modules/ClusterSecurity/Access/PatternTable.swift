@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Values by pattern, found by the name of a resource. A persistent value, as the metadata that it is part of.
+/// Maps patterns to values and finds them by resource name. It is a persistent value, like the rest of the metadata.
 ///
-/// A radix tree over the bytes of patterns. A literal one ends with a byte that no text has, a prefix without it. So the
-/// patterns that cover a resource lie on the way to its own literal one, and a look-up reads the name once, however many
-/// there are.
+/// It is a radix tree over the patterns' bytes. A literal pattern ends with a terminator byte that UTF-8 never uses; a
+/// prefix pattern does not. All patterns that cover a resource therefore lie on the path to its literal pattern, and a
+/// lookup reads the name once, however many patterns there are.
 struct PatternTable<Value: Equatable & Sendable>: Equatable, Sendable {
-    /// What patterns have that are not in the tree.
+    /// The value of patterns that are not in the tree.
     private let empty: Value
     private var root = PatternNode<Value>(byte: 0)
 
@@ -14,7 +14,7 @@ struct PatternTable<Value: Equatable & Sendable>: Equatable, Sendable {
 
     var isEmpty: Bool { root.children.isEmpty }
 
-    /// Those that have a value.
+    /// The patterns that have a value.
     var patterns: [ResourcePattern] {
         var patterns: [ResourcePattern] = []
         root.forEach(after: []) { path, _ in patterns.append(ResourcePattern(path: path[...])) }
@@ -33,7 +33,7 @@ struct PatternTable<Value: Equatable & Sendable>: Equatable, Sendable {
         return root.value(at: everyName.path[...]).map(isWanted) ?? false
     }
 
-    /// Those that cover a resource.
+    /// The patterns in the table that cover a resource.
     func patterns(covering name: String, _ kind: ResourceKind) -> [ResourcePattern] {
         let everyName = ResourcePattern(kind, ResourcePattern.wildcard)
         var patterns = name != everyName.name && self[everyName] != empty ? [everyName] : []
@@ -47,7 +47,7 @@ struct PatternTable<Value: Equatable & Sendable>: Equatable, Sendable {
 }
 
 extension ResourcePattern {
-    /// Ends the path of a literal pattern; no UTF-8 has it.
+    /// Terminates the path of a literal pattern. This byte never occurs in UTF-8.
     private static let end: UInt8 = 0xff
 
     fileprivate var path: [UInt8] {
@@ -66,11 +66,12 @@ extension ResourcePattern {
 }
 
 private struct PatternNode<Value: Equatable & Sendable>: Equatable, Sendable {
-    /// Leads here from the parent, and then `rest` does.
+    /// The first byte of the edge from the parent; `rest` holds the others.
     let byte: UInt8
     var rest: [UInt8] = []
     var value: Value?
-    /// Sorted by `byte`, each once. Only a node with a value has fewer than two, so equal contents make equal trees.
+    /// Sorted by `byte`, without duplicates. A node without a value has at least two children (the root excepted), so
+    /// equal contents give equal trees.
     var children: [PatternNode] = []
 
     func value(at path: ArraySlice<UInt8>) -> Value? {
@@ -80,7 +81,7 @@ private struct PatternNode<Value: Equatable & Sendable>: Equatable, Sendable {
         return path.dropFirst().starts(with: rest) ? children[next].value(at: path.dropFirst(1 + rest.count)) : nil
     }
 
-    /// Whether a value on the way along `path` satisfies `isWanted`, which is told how long the way to it is.
+    /// Whether any value along `path` satisfies `isWanted`, which also receives the value's depth in bytes.
     func contains(on path: [UInt8], from start: Int = 0, where isWanted: (Int, Value) -> Bool) -> Bool {
         if let value, isWanted(start, value) { return true }
         guard start < path.count, let next = children.firstIndex(where: { $0.byte == path[start] }) else {
@@ -117,14 +118,14 @@ private struct PatternNode<Value: Equatable & Sendable>: Equatable, Sendable {
         }
     }
 
-    /// Makes a node of its own of what is behind `count` bytes of `rest`.
+    /// Splits the edge after `count` bytes of `rest`, moving the value and children to a new child.
     private mutating func split(after count: Int) {
         let lower = PatternNode(
             byte: rest[count], rest: Array(rest[(count + 1)...]), value: value, children: children)
         self = PatternNode(byte: byte, rest: Array(rest[..<count]), children: [lower])
     }
 
-    /// Takes the place of the only child.
+    /// Merges this node with its only child.
     private mutating func join(_ child: PatternNode) {
         self = PatternNode(
             byte: byte, rest: rest + [child.byte] + child.rest, value: child.value, children: child.children)

@@ -2,7 +2,7 @@
 
 internal import Crypto
 
-/// Names one record of a writer by its hash: whoever keeps it elsewhere can tell later whether the record is still the same.
+/// Identifies one audit record by writer, sequence and hash. A copy kept elsewhere can later prove it unchanged.
 public struct AuditLink: Codable, Hashable, Sendable {
     public var writer: String
     public var sequence: Int64
@@ -16,22 +16,22 @@ public struct AuditLink: Codable, Hashable, Sendable {
     }
 }
 
-/// The records of one writer, each with the hash of the one before it. Every start of a broker is a writer of its own, so
-/// that no broker waits for another one and none has to know what a crash left.
+/// The hash chain of one writer: each record holds the hash of the previous one. Every start of a broker is a separate
+/// writer, so brokers never wait for each other and need not know what a crash left behind.
 public struct AuditChain: Sendable {
     /// The newest record; sequence −1 before the first.
     public private(set) var head: AuditLink
     private let former: AuditLink?
 
     /// - Parameters:
-    ///   - writer: Never used before.
-    ///   - former: The last record that the same broker knows of its start before this one.
+    ///   - writer: A name that was never used before.
+    ///   - former: The last known record from this broker's previous start.
     public init(writer: String, continuing former: AuditLink? = nil) {
         head = AuditLink(writer: writer, sequence: -1, hash: "")
         self.former = former
     }
 
-    /// The bytes of the next record.
+    /// Adds `event` to the chain and returns the bytes of its record.
     ///
     /// - Parameter encode: Writes an entry as a JSON object.
     public mutating func add(_ event: AuditEvent, encodedBy encode: (AuditEntry) -> [UInt8]) -> [UInt8] {
@@ -42,7 +42,7 @@ public struct AuditChain: Sendable {
     }
 }
 
-/// The hash at the end of a record: the last member of its JSON object, made of the object without it.
+/// The hash that ends a record. It is the last member of the JSON object and covers the object without that member.
 public enum AuditSeal {
     private static let prefix = Array(",\"hash\":\"".utf8)
     private static let suffix = Array("\"}".utf8)
@@ -60,7 +60,7 @@ public enum AuditSeal {
         return document.dropLast() + prefix + hash.utf8 + suffix
     }
 
-    /// What a record says its hash is, and what it is; nil for a record that ends otherwise.
+    /// The hash that a record states and the one computed from it; nil if the record does not end with a hash.
     public static func read(_ record: [UInt8]) -> (stated: String, found: String)? {
         let byteCount = prefix.count + digitCount + suffix.count
         let seal = record.suffix(byteCount)

@@ -2,8 +2,8 @@
 
 internal import Primitives
 
-/// One record of `__audit` without its own hash. As JSON its fields are those of OCSF 1.0 (schema.ocsf.io), so that security
-/// tools can read it; `writer`, `previous` and `continues` are ours.
+/// One record of `__audit` without its own hash. As JSON its fields are those of OCSF 1.0 (schema.ocsf.io), so that
+/// security tools can read it; `writer`, `previous` and `continues` are ours.
 ///
 /// - SeeAlso: docs/operations/audit.md
 public struct AuditEntry: Codable, Hashable, Sendable {
@@ -19,7 +19,7 @@ public struct AuditEntry: Codable, Hashable, Sendable {
 
     public struct Endpoint: Codable, Hashable, Sendable {
         public var ip: String
-        /// Name of the listener that the client came to.
+        /// The name of the listener that the client connected to.
         public var interface: String
 
         enum CodingKeys: String, CodingKey {
@@ -38,7 +38,7 @@ public struct AuditEntry: Codable, Hashable, Sendable {
             public var name = "Myelin"
         }
 
-        /// Of OCSF.
+        /// The OCSF schema version.
         public var version = "1.0.0"
         public var product = Product()
         /// Counts the records of a writer, from 0.
@@ -56,7 +56,7 @@ public struct AuditEntry: Codable, Hashable, Sendable {
     public var action: String
     public var actor: Actor
     public var source: Endpoint
-    /// How the client proved who it is; nil: it did not.
+    /// How the client authenticated; nil if it did not.
     public var proof: String?
     public var resources: [Resource]
     public var status: String
@@ -64,15 +64,15 @@ public struct AuditEntry: Codable, Hashable, Sendable {
     /// `done`, `denied`, `failed` or `waived`.
     public var outcome: String
     public var detail: String?
-    /// How often the same happened, from `time` to `endTime`, where that was counted together.
+    /// How many identical events from `time` to `endTime` this entry stands for.
     public var count: Int
     public var endTime: Int64?
     public var metadata: Metadata
-    /// The broker, and which start of it.
+    /// Identifies the broker and its start.
     public var writer: String
-    /// Hash of the writer's record before this one; empty in its first.
+    /// The hash of the writer's previous record; empty in its first record.
     public var previous: String
-    /// In a writer's first record: where the same broker had come to before it started anew.
+    /// In a writer's first record, the last known record from the same broker's previous start.
     public var continues: AuditLink?
 
     enum CodingKeys: String, CodingKey {
@@ -93,7 +93,7 @@ public struct AuditEntry: Codable, Hashable, Sendable {
 }
 
 extension AuditEntry {
-    /// - Parameter link: The record before; its sequence is −1 before the first.
+    /// - Parameter link: The writer's previous record; its sequence is −1 if there is none.
     init(_ event: AuditEvent, after link: AuditLink, continuing former: AuditLink?) {
         let kind = Kind(event.action)
         time = event.time.rawValue
@@ -116,7 +116,7 @@ extension AuditEntry {
         (writer, previous, continues) = (link.writer, link.hash, former)
     }
 
-    /// OCSF's numbers for what an action is.
+    /// The OCSF category, class and activity numbers of an action.
     private struct Kind {
         let category: Int
         let `class`: Int
@@ -147,22 +147,22 @@ extension ClientIdentity.Proof {
     }
 }
 
-/// Names that clients chose, so that they can forge nothing where they are shown.
+/// Sanitizes names chosen by clients, so that they cannot forge text when the audit log is displayed.
 public enum AuditText {
-    /// Of a name, in Unicode scalars: topics have 249 at most.
+    /// The longest name that is kept, in Unicode scalars. Topic names have at most 249.
     static let lengthMax = 300
     private static let detailLengthMax = 4_000
 
-    /// The same with everything that is not shown as a character of its own written as `\u{202e}`: line ends, escape
-    /// sequences, marks that turn the direction of writing. Different texts stay different, as far as they are kept.
+    /// Shortens a name and escapes every invisible character (line breaks, terminal escapes, bidirectional marks) in
+    /// the form `\u{202e}`. Names that differ within the kept length stay different.
     public static func escaped(_ text: String) -> String { escape(shortened(text)) }
 
-    /// The same for a sentence.
+    /// Like `escaped(_:)`, with the longer limit for details.
     public static func escaped(detail: String) -> String { escape(shortened(detail, to: detailLengthMax)) }
 
     private static func escape(_ text: String) -> String {
         var result = ""
-        // What looks like an escape was none.
+        // Escape text that already looks like an escape, so that it cannot be mistaken for one.
         for scalar in text.replacing("\\u{", with: "\\u{5c}u{").unicodeScalars {
             if scalar.isShown { result.unicodeScalars.append(scalar) } else { result += scalar.escape }
         }

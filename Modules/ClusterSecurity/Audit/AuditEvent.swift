@@ -2,30 +2,30 @@
 
 public import Primitives
 
-/// One thing that somebody did or was refused: what the audit tells later.
+/// An action or a refusal to be recorded in the audit log.
 public struct AuditEvent: Hashable, Sendable {
     public enum Outcome: String, Sendable, CaseIterable {
         case done, denied, failed
-        /// Done, although access rules refuse it: they are only rehearsed.
+        /// The access rules deny the action, but it was allowed because they are not being enforced.
         case waived
     }
 
-    /// A client proves who it is.
+    /// The action of a client that authenticates.
     public static let login = "Login"
-    /// A broker begins to write records, and ends it.
+    /// The actions with which a broker begins and ends its audit records.
     public static let start = "Start"
     public static let stop = "Stop"
-    /// What is about more becomes several events.
+    /// An action on more resources than this is split into several events.
     public static let resourceCountMax = 100
 
     public var time: Timestamp
     public var client: ClientIdentity
-    /// The name of the API or method: `CreateTopics`; `Login`.
+    /// The name of the API or method, such as `CreateTopics` or `Login`.
     public var action: String
-    /// What it was about: `topic:orders`.
+    /// The affected resources, such as `topic:orders`.
     public var resources: [String]
     public var outcome: Outcome
-    /// One sentence or word more: why it was refused.
+    /// Additional information, such as the reason for a refusal.
     public var detail: String
     /// How often it happened, from `time` to `endTime`.
     public var count = 1

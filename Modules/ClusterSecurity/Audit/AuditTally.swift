@@ -2,10 +2,10 @@
 
 public import Primitives
 
-/// Counts equal logins and refusals together, so that nobody fills a disk by being refused: the first is told at once, those
-/// after it as one event with a count, after ten seconds and then ever more rarely while they go on.
+/// Aggregates repeated logins and refusals, so that a client cannot fill the disk by being refused. The first event is
+/// reported at once. Repeats are reported as one event with a count, after ten seconds and then at growing intervals.
 public struct AuditTally: Sendable {
-    /// What is told apart. A name that a client did not prove is no reason to: it could claim another one each time.
+    /// The key by which events are aggregated. It omits unauthenticated names, which a client could change every time.
     private struct Source: Hashable {
         var principal: Principal?
         var host: String
@@ -14,7 +14,7 @@ public struct AuditTally: Sendable {
     }
 
     fileprivate struct Count {
-        /// Since the last one that was told.
+        /// The events aggregated since the last report.
         var event: AuditEvent?
         var pauseMilliseconds: Int64
         var due: Instant
@@ -31,7 +31,7 @@ public struct AuditTally: Sendable {
 
     public var isEmpty: Bool { counts.isEmpty }
 
-    /// - Returns: What is to be told now; nil when it was counted.
+    /// - Returns: The event to report now; nil if it was aggregated.
     public mutating func take(_ event: AuditEvent, at now: Instant) -> AuditEvent? {
         var event = event
         event.resources = event.resources.prefix(Self.resourceCountMax).map { AuditText.shortened($0) }
@@ -53,7 +53,7 @@ public struct AuditTally: Sendable {
         return nil
     }
 
-    /// What was counted and is to be told now, oldest first.
+    /// Removes and returns the aggregated events that are due, oldest first.
     public mutating func takeDue(at now: Instant) -> [AuditEvent] {
         var told: [AuditEvent] = []
         for (source, count) in counts where count.due <= now {
@@ -68,7 +68,7 @@ public struct AuditTally: Sendable {
         return told.sorted { ($0.time, $0.action, $0.client.host) < ($1.time, $1.action, $1.client.host) }
     }
 
-    /// All that was counted: the broker stops.
+    /// Removes and returns all aggregated events, for a broker that is stopping.
     public mutating func takeAll() -> [AuditEvent] { takeDue(at: .distantFuture) }
 }
 
@@ -77,7 +77,7 @@ extension AuditTally.Count {
         guard var event else { return event = other }
         event.count += other.count
         event.endTime = other.time
-        // Of logins that fail, the names that were tried.
+        // For failed logins, also list the user names that were tried.
         let names = other.client.principal == event.client.principal ? [] : ["user:\(other.client.principal.name)"]
         for resource in names + other.resources where event.resources.count < AuditTally.resourceCountMax {
             if !event.resources.contains(resource) { event.resources.append(resource) }

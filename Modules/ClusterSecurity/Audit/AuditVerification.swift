@@ -1,45 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Reads records of `__audit` in their order and finds what is not as it was written.
+/// Reads the records of `__audit` in order and detects tampering and loss.
 public struct AuditVerification: Sendable {
     public enum Flaw: Hashable, Sendable {
-        /// Not the JSON of an entry.
+        /// The record is not a valid audit entry.
         case unreadable
-        /// The record does not fit its own hash.
+        /// The record does not match its own hash.
         case altered
-        /// The record fits its own hash, and not the record before it: one of them was written anew.
+        /// The record matches its own hash but does not link to the previous record, so one of the two was rewritten.
         case replaced
         /// A record comes after later ones.
         case outOfOrder
         /// Records of the writer are gone.
         case missing(ClosedRange<Int64>)
-        /// So many records of whatever writers are gone from the topic.
+        /// This many offsets are missing from the topic; their writers are unknown.
         case offsetsMissing(Int64)
     }
 
     /// What is wrong, and where.
     public struct Finding: Hashable, Sendable {
         public var flaw: Flaw
-        /// Empty where it is not known.
+        /// Empty if the writer is unknown.
         public var writer: String
         public var sequence: Int64?
-        /// Of the record where it was noticed; nil at the end.
+        /// The offset or line of the record where the flaw was noticed; nil if `finish` found it.
         public var place: Int64?
     }
 
-    /// The records of one writer that were there.
+    /// A summary of the records found for one writer.
     public struct Chain: Hashable, Sendable {
         public var first: Int64
         public var last: AuditLink
         public var count: Int64
-        /// When the newest was written, in milliseconds since 1970.
+        /// When the newest record was written, in milliseconds since 1970.
         public var time: Int64
     }
 
-    /// A batch whose answer was lost is written again, so records may come twice; never more than a batch has.
+    /// A batch is retried if its response was lost, so records may repeat, but never more than one batch holds.
     public static let repeatCountMax = 500
 
-    /// Whether the topic still has its first record. Where retention has removed some, chains may begin in their midst.
+    /// Whether the topic still has its first record. After retention has removed records, chains may start in the
+    /// middle.
     private let hasBeginning: Bool
     private var hashes: [String: [Int64: String]] = [:]
     private var continued: [AuditLink] = []
@@ -50,8 +51,8 @@ public struct AuditVerification: Sendable {
     public init(hasBeginning: Bool) { self.hasBeginning = hasBeginning }
 
     /// - Parameters:
-    ///   - entry: What `record` says; nil when it cannot be read.
-    ///   - place: Offset of the record, or the number of its line in a copy.
+    ///   - entry: The decoded `record`; nil if it cannot be decoded.
+    ///   - place: The record's offset, or its line number in an exported copy.
     public mutating func take(_ entry: AuditEntry?, _ record: [UInt8], at place: Int64) {
         if let nextPlace, place > nextPlace { note(.offsetsMissing(place - nextPlace), nil, place) }
         nextPlace = place + 1
@@ -75,11 +76,11 @@ public struct AuditVerification: Sendable {
         remember(link)
     }
 
-    /// Compares what brokers knew of their former starts with what is there. To be called behind the last record.
+    /// Checks the links to brokers' previous starts against the records found. Call it after the last record.
     public mutating func finish() {
         for link in continued {
             guard let chain = chains[link.writer] else {
-                // All of it may be as old as what retention removed.
+                // Retention may have removed that writer's whole chain.
                 if hasBeginning { note(.missing(0...link.sequence), of: link.writer) }
                 continue
             }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// RFC 4648 with padding, for SCRAM: cores have no Foundation.
+/// Base64 with padding (RFC 4648), for SCRAM. It is implemented here because this module does not use Foundation.
 enum Base64 {
     private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
@@ -17,7 +17,7 @@ enum Base64 {
         return String(decoding: text, as: UTF8.self)
     }
 
-    /// - Returns: nil for anything that `text` does not give.
+    /// - Returns: nil unless the input is canonical Base64, as `text(_:)` produces it.
     static func bytes(_ text: String) -> [UInt8]? {
         let characters = Array(text.utf8)
         let padding = characters.reversed().prefix { $0 == UInt8(ascii: "=") }.count

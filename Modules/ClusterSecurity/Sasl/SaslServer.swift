@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The server's side of one SASL exchange: Kafka's SaslAuthenticate and the same call of our RPC feed it.
+/// The server's side of one SASL exchange, used by both Kafka's SaslAuthenticate and our RPC.
 ///
-/// Why a client was refused is for the log and the audit only: the client is told the same whatever was wrong.
+/// The reason for a refusal goes only to the log and the audit. The client always gets the same error.
 public struct SaslServer: Sendable {
-    /// What is to be done next.
+    /// What the caller must do next.
     public enum Step: Hashable, Sendable {
         /// Send this and wait for the client's answer.
         case challenge([UInt8])
-        /// The client has proved who it is; send this last message.
+        /// The client is authenticated; send this final message.
         case authenticated(Principal, message: [UInt8])
-        /// Have this token checked, and let its answer decide.
+        /// Verify this token; the result decides whether the client is authenticated.
         case token(String)
         /// - Parameter user: The name that was given, if any.
         case refused(user: String?, SaslRefusal)
@@ -32,7 +32,7 @@ public struct SaslServer: Sendable {
         self.nonce = nonce
     }
 
-    /// Takes what the client sent.
+    /// Handles the client's next message.
     ///
     /// - Complexity: Milliseconds for `.plain`, which derives a key from the password; microseconds for the others.
     public mutating func receive(_ message: [UInt8], knowing directory: SecurityImage) -> Step {
@@ -52,7 +52,7 @@ public struct SaslServer: Sendable {
 
     private mutating func beginScram(_ text: String, _ directory: SecurityImage) -> Step {
         guard let first = ScramProof.First(text) else { return refuse(nil, .malformed) }
-        // Made for known users, too: it takes its time.
+        // Compute the decoy for known users too, so that timing does not reveal whether the user exists.
         let decoy = directory.decoy(for: first.user, mechanism)
         let known = directory.credential(of: first.user, mechanism)
         let proof = ScramProof(
@@ -62,7 +62,7 @@ public struct SaslServer: Sendable {
         return .challenge(Array(proof.challenge.utf8))
     }
 
-    /// `authorization identity, 0, user, 0, password`.
+    /// Checks a PLAIN message: authorization identity, user and password, separated by zero bytes.
     private func checkPassword(_ text: String, _ directory: SecurityImage) -> Step {
         let parts = text.split(separator: "\0", omittingEmptySubsequences: false).map { String($0) }
         guard parts.count == 3, !parts[1].isEmpty, !parts[2].isEmpty, parts[0].isEmpty || parts[0] == parts[1] else {
@@ -70,7 +70,7 @@ public struct SaslServer: Sendable {
         }
         let user = parts[1]
         let known = directory.credentials(of: user).first
-        // An unknown user takes as long as a wrong password.
+        // Check an unknown user against a decoy, so that it takes as long as a wrong password.
         let mechanism = known?.mechanism ?? SaslMechanism.scram.first(where: directory.shapes.hasSome) ?? .scramSHA256
         let credential = known?.credential ?? directory.decoy(for: user, mechanism)
         let isRight = credential.verifies(password: parts[2], mechanism)
@@ -78,7 +78,7 @@ public struct SaslServer: Sendable {
         return isRight ? .authenticated(.user(user), message: []) : refuse(user, .wrongSecret)
     }
 
-    /// `n,,` then parts that each end with byte 1, one of them `auth=Bearer TOKEN`.
+    /// Parses an OAUTHBEARER message: `n,,` and then parts that each end with byte 1, one of them `auth=Bearer TOKEN`.
     private func readToken(_ text: String) -> Step {
         let parts = text.split(separator: "\u{1}", omittingEmptySubsequences: false)
         let prefix = "auth=bearer "
@@ -93,13 +93,13 @@ public enum SaslRefusal: String, Error, Sendable, CaseIterable {
     case malformed
     case unknownUser = "unknown_user"
     case wrongSecret = "wrong_secret"
-    /// The client answers another challenge than the one that it was sent (CVE-2024-56128).
+    /// The client answered a different challenge than the one it was sent (CVE-2024-56128).
     case wrongNonce = "wrong_nonce"
-    /// A client that has logged in may prove itself again, but not as somebody else.
+    /// A client may re-authenticate, but not as a different user.
     case otherUser = "other_user"
 
-    // Of a token.
-    /// It is no token, or names no user.
+    // The remaining cases apply to tokens.
+    /// The token is malformed or names no user.
     case invalidToken = "invalid_token"
     case unknownKey = "unknown_key"
     case wrongSignature = "wrong_signature"

@@ -4,7 +4,7 @@
 public struct ScramClient: Sendable {
     public enum Fault: Error, Hashable, Sendable {
         case malformed
-        /// The server does not know the password either: it is not the one that it claims to be.
+        /// The server's signature is wrong: it does not have the credential and may be an impostor.
         case serverNotProved
     }
 
@@ -24,7 +24,7 @@ public struct ScramClient: Sendable {
 
     public var firstMessage: [UInt8] { Array("n,,\(bare)".utf8) }
 
-    /// Proves the password to the server.
+    /// Answers the server's challenge with proof of the password.
     public mutating func answer(_ challenge: [UInt8]) throws(Fault) -> [UInt8] {
         let text = String(decoding: challenge, as: UTF8.self)
         guard let message = ScramMessage(text[...]), let nonce = message[0, "r"], nonce.hasPrefix(self.nonce),

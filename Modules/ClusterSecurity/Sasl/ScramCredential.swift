@@ -3,16 +3,16 @@
 internal import Crypto
 internal import CryptoExtras
 
-/// What is stored of a password: enough to verify it, not enough to log in with (RFC 5802, section 3).
+/// The stored form of a password: enough to verify it, but not enough to log in with (RFC 5802, section 3).
 public struct ScramCredential: Hashable, Sendable, Codable {
     public var salt: [UInt8]
     public var iterations: Int32
     public var storedKey: [UInt8]
     public var serverKey: [UInt8]
 
-    /// Fewer are refused, as in Kafka.
+    /// The minimum iteration count, as in Kafka.
     public static let iterationsMin: Int32 = 4_096
-    /// More would let a client that knows a name keep a processor busy.
+    /// More iterations would let any client that knows a user name keep a processor busy.
     public static let iterationsMax: Int32 = 16_384
     public static let saltByteCount = 24
 
@@ -23,7 +23,7 @@ public struct ScramCredential: Hashable, Sendable, Codable {
         self.serverKey = serverKey
     }
 
-    /// Derives it from the password. Takes milliseconds, by design.
+    /// Derives the credential from a password. Takes milliseconds, by design.
     ///
     /// - Parameter salt: Random bytes.
     /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
@@ -41,8 +41,8 @@ public struct ScramCredential: Hashable, Sendable, Codable {
             serverKey: mechanism.authenticationCode("Server Key", key: saltedPassword))
     }
 
-    /// What the decoys are made of in a cluster whose first user has this credential. The controllers' own randomness would not
-    /// do: ids that anybody sees come from it, too.
+    /// The secret for decoy credentials in a cluster whose first user has this credential. The controllers' random
+    /// generator is unsuitable, because it also produces publicly visible ids.
     public var decoySecret: [UInt8] { Array(SHA256.hash(data: storedKey + serverKey)) }
 
     /// Whether the password is the one that this was derived from.
@@ -54,7 +54,7 @@ public struct ScramCredential: Hashable, Sendable, Codable {
 }
 
 extension SaslMechanism {
-    /// Of its hash function.
+    /// The output size of the mechanism's hash function.
     public var keyByteCount: Int { self == .scramSHA512 ? 64 : 32 }
 
     func hash(_ bytes: [UInt8]) -> [UInt8] {
@@ -81,7 +81,7 @@ extension SaslMechanism {
     }
 }
 
-/// Compares without telling by its time how much is alike.
+/// Compares in constant time, so that timing does not reveal how many bytes match.
 func constantTimeEqual(_ left: [UInt8], _ right: [UInt8]) -> Bool {
     guard left.count == right.count else { return false }
     var difference: UInt8 = 0

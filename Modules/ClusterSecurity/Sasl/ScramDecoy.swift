@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What of a credential a client sees before it has proved anything.
+/// The properties of a credential that a client can see before it has authenticated.
 struct ScramShape: Hashable, Comparable, Sendable {
     let mechanism: SaslMechanism
     let iterations: Int32
@@ -18,7 +18,7 @@ struct ScramShape: Hashable, Comparable, Sendable {
     }
 }
 
-/// How many stored credentials have which shape: the tools that make them differ, and a decoy must look like one of them.
+/// Counts the stored credentials by shape. Different tools create different shapes, and a decoy must match one in use.
 struct ScramShapes: Equatable, Sendable {
     private var counts: [ScramShape: Int] = [:]
 
@@ -31,7 +31,7 @@ struct ScramShapes: Equatable, Sendable {
 
     func hasSome(_ mechanism: SaslMechanism) -> Bool { counts.keys.contains { $0.mechanism == mechanism } }
 
-    /// The shape of one of the credentials: as likely as it is frequent, and the same for the same number.
+    /// Picks a shape, weighted by how many credentials have it. The same `number` always picks the same shape.
     func shape(_ mechanism: SaslMechanism, number: UInt32) -> ScramShape? {
         let shapes = counts.filter { $0.key.mechanism == mechanism }.sorted { $0.key < $1.key }
         guard !shapes.isEmpty else { return nil }
@@ -44,9 +44,9 @@ struct ScramShapes: Equatable, Sendable {
 }
 
 extension SecurityImage {
-    /// What an unknown user is asked to prove, so that the answer does not tell that there is no such user.
+    /// A fake credential for an unknown user, so that the challenge does not reveal that the user does not exist.
     ///
-    /// The same name gets the same salt every time, as if it were stored; nobody knows a password that gives the keys.
+    /// A name always gets the same salt, as if it were stored. No known password produces the keys.
     func decoy(for user: String, _ mechanism: SaslMechanism) -> ScramCredential {
         func bytes(_ use: String) -> [UInt8] { mechanism.authenticationCode("\(use) \(user)", key: decoySecret) }
         let number = bytes("shape").prefix(4).reduce(0) { $0 << 8 | UInt32($1) }

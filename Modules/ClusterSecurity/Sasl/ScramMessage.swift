@@ -2,12 +2,11 @@
 
 /// The parts of a SCRAM message: `n=user,r=nonce`.
 ///
-/// Cut at bytes, not at characters: a comma that an accent follows is still the end of a part.
+/// Messages are split by bytes, not characters, so that a comma followed by a combining accent still ends a part.
 struct ScramMessage {
-    /// In order.
     private let attributes: [(name: UInt8, value: String)]
 
-    /// - Returns: nil when a part is no `x=value`.
+    /// - Returns: nil if any part is not of the form `x=value`.
     init?(_ text: Substring) {
         var attributes: [(UInt8, String)] = []
         for part in text.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false) {
@@ -17,7 +16,7 @@ struct ScramMessage {
         self.attributes = attributes
     }
 
-    /// The value of the attribute at a place, if it has that name there: the order is fixed.
+    /// The value of the attribute at index `place`, if it has this name. SCRAM fixes the order of attributes.
     subscript(place: Int, name: Unicode.Scalar) -> String? {
         guard attributes.indices.contains(place), attributes[place].name == UInt8(ascii: name) else { return nil }
         return attributes[place].value

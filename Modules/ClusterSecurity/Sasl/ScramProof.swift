@@ -2,17 +2,18 @@
 
 /// A SCRAM exchange between the server's challenge and the client's proof (RFC 5802, section 5).
 struct ScramProof: Sendable {
-    /// What the client began with.
+    /// The client's first message.
     struct First: Sendable {
         let user: String
         let nonce: String
-        /// Without the flags in front: part of what is signed.
+        /// The message without its leading flags. It is part of the signed text.
         let bare: String
         let flags: String
 
         private static let nonceByteCountMax = 256
 
-        /// - Returns: nil for what is malformed, for channel binding, which is not offered, and for a client that acts for somebody else.
+        /// - Returns: nil if the message is malformed, requires channel binding (which is not supported), or asks to
+        ///   act as a different user.
         init?(_ text: String) {
             let parts = text.utf8.split(separator: UInt8(ascii: ","), maxSplits: 2, omittingEmptySubsequences: false)
                 .map { Substring($0) }
@@ -32,7 +33,7 @@ struct ScramProof: Sendable {
 
     let mechanism: SaslMechanism
     let first: First
-    /// The client's, then the server's.
+    /// The client's nonce followed by the server's.
     let nonce: String
     let credential: ScramCredential
     let isKnown: Bool
@@ -41,13 +42,13 @@ struct ScramProof: Sendable {
 
     func check(_ text: String) -> SaslServer.Step {
         func refuse(_ reason: SaslRefusal) -> SaslServer.Step { .refused(user: first.user, reason) }
-        // The proof stands last and signs all that is before it.
+        // The proof is the last attribute and signs everything before it.
         guard let comma = text.utf8.lastIndex(of: UInt8(ascii: ",")), let message = ScramMessage(text[..<comma]),
             let binding = message[0, "c"], let nonce = message[1, "r"],
             let proof = ScramMessage(text[text.utf8.index(after: comma)...])?[0, "p"].flatMap(Base64.bytes),
             proof.count == mechanism.keyByteCount, binding == Base64.text(Array(first.flags.utf8))
         else { return refuse(.malformed) }
-        // librdkafka before 2.6.1 puts its own part in front once more.
+        // librdkafka before 2.6.1 prepends its own nonce a second time.
         guard [self.nonce, first.nonce + self.nonce].contains(nonce) else { return refuse(.wrongNonce) }
         let signed = "\(first.bare),\(challenge),\(text[..<comma])"
         let signature = mechanism.authenticationCode(signed, key: credential.storedKey)
