@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Some of the characters that names of topics can have.
+/// A subset of the characters allowed in topic names.
 struct NameCharacters: Hashable, Sendable {
-    /// At least one.
+    /// Never empty.
     private let ranges: [ClosedRange<UInt8>]
 
-    /// All that Kafka allows.
+    /// Every character that Kafka allows in a topic name.
     static let all = NameCharacters(ranges: [digits, upperCase, lowerCase] + [".", "_", "-"].map(only))
     /// What `{word}` stands for.
     static let word = NameCharacters(ranges: [lowerCase, digits, only("-")])
@@ -19,7 +19,7 @@ struct NameCharacters: Hashable, Sendable {
 
     private init(ranges: [ClosedRange<UInt8>]) { self.ranges = ranges }
 
-    /// - Parameter text: What stands in the brackets: characters, and ranges such as `a-z`.
+    /// - Parameter text: The contents of the brackets: single characters and ranges such as `a-z`.
     init?(_ text: String) {
         var ranges: [ClosedRange<UInt8>] = []
         var rest = text.utf8[...]
@@ -40,7 +40,7 @@ struct NameCharacters: Hashable, Sendable {
 
     var first: String { String(Unicode.Scalar(ranges[0].lowerBound)) }
 
-    /// The words as far as these characters can write them, at least one character.
+    /// Joins `words` using only these characters, dropping any that cannot be written. The result is never empty.
     func spelling(of words: [String]) -> String {
         let separator = [".", "-", "_"].first { contains(UInt8(ascii: $0)) }.map { String($0) } ?? ""
         let text = words.joined(separator: separator).compactMap { character in
@@ -51,7 +51,7 @@ struct NameCharacters: Hashable, Sendable {
 }
 
 extension NameCharacters: CustomStringConvertible {
-    /// `lower case letters, digits, '-'`.
+    /// For example: `lower case letters, digits, '-'`.
     var description: String {
         ranges.map { range in
             switch range {

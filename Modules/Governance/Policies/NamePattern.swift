@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What names of topics may look like: `{tenant}.{word}`, `payments.*`, `{dev|prod}.[a-z0-9_]+`.
+/// A pattern for topic names, such as `{tenant}.{word}`, `payments.*` or `{dev|prod}.[a-z0-9_]+`.
 ///
-/// Letters, digits, `.`, `_` and `-` stand for themselves. `{tenant}` is the owner of the topic, any word where it has none;
-/// `{word}` is the same as `[a-z0-9-]+`; `{dev|prod}` one of the texts; `[a-z]` one character and `[a-z]+` any number of
-/// them; `*` anything, also nothing. Nothing can be repeated in a repetition, so looking costs at most the length of the
-/// name times that of the pattern.
+/// Letters, digits, `.`, `_` and `-` match themselves. `{tenant}` matches the topic's owner, or any word if it has
+/// none. `{word}` is short for `[a-z0-9-]+`. `{dev|prod}` matches one of the alternatives, `[a-z]` one character,
+/// `[a-z]+` one or more, and `*` any text, even an empty one. Repetitions cannot be nested, so matching costs at most
+/// the length of the name times the length of the pattern.
 public struct NamePattern: Hashable, Sendable {
-    /// Longest pattern in bytes; it is that of a name.
+    /// The longest pattern in bytes, the same as the longest topic name.
     static let byteCountMax = 249
 
     fileprivate enum Element: Hashable {
-        /// One of these, word by word.
+        /// Matches one of these strings literally.
         case texts([String])
         case tenant
         case characters(NameCharacters, repeats: Bool)
@@ -21,7 +21,7 @@ public struct NamePattern: Hashable, Sendable {
     public let text: String
     private let elements: [Element]
 
-    /// nil for what is not a pattern, or is too long.
+    /// Returns nil if `text` is not a valid pattern or is too long.
     public init?(_ text: String) {
         var elements: [Element] = []
         var rest = text.utf8[...]
@@ -63,12 +63,12 @@ public struct NamePattern: Hashable, Sendable {
         }
     }
 
-    /// Whether the pattern is the whole of `name`.
+    /// Whether the pattern matches the whole of `name`.
     ///
-    /// - Parameter tenant: Owner of the topic; nil: nobody.
+    /// - Parameter tenant: The topic's owner; nil if it has none.
     public func matches(_ name: String, tenant: String?) -> Bool {
         let bytes = Array(name.utf8)
-        /// Whether the elements so far may end before a place.
+        /// `reached[i]` is true if the elements so far can match exactly the first `i` bytes.
         var reached = [Bool](repeating: false, count: bytes.count + 1)
         reached[0] = true
         for element in elements {
@@ -105,13 +105,13 @@ extension NamePattern.Element {
 // MARK: For people
 
 extension NamePattern {
-    /// A name that matches, with the words of `name` as far as there is room for them.
+    /// An example of a matching name that reuses as many words of `name` as fit.
     public func example(like name: String, tenant: String?) -> String {
         let elements = elements.map { $0.resolved(for: tenant) }
         var words = Self.words(of: name)
         let given = elements.map { element -> String? in
             guard let text = element.text(among: words) else { return nil }
-            // What the pattern says itself is not said twice.
+            // Do not repeat words that the pattern itself already supplies.
             for word in Self.words(of: text) {
                 if let place = words.firstIndex(of: word) { words.remove(at: place) }
             }
@@ -129,7 +129,7 @@ extension NamePattern {
         }.joined()
     }
 
-    /// What to do, to be read after "use".
+    /// A description of the valid names that completes the sentence "use …".
     var advice: String {
         if elements.count == 1, case .characters(let set, repeats: true) = elements[0] { return set.description }
         let words = text.contains("{word}") ? " (in a word: \(NameCharacters.word))" : ""
@@ -142,7 +142,7 @@ extension NamePattern {
 }
 
 extension NamePattern.Element {
-    /// What stands in an example whatever the name; nil: something of the name's own.
+    /// The fixed text that this element contributes to an example; nil if it takes words from the name.
     fileprivate func text(among words: [String]) -> String? {
         switch self {
         case .texts(let texts): texts.first(where: words.contains) ?? texts[0]
@@ -153,7 +153,7 @@ extension NamePattern.Element {
 }
 
 extension Substring.UTF8View {
-    /// Takes what stands before a character, and the character; nil where there is none.
+    /// Consumes up to and including `end` and returns the text before it; nil if `end` does not occur.
     fileprivate mutating func pop(to end: Unicode.Scalar) -> String? {
         guard let place = firstIndex(of: UInt8(ascii: end)) else { return nil }
         defer { self = self[index(after: place)...] }

@@ -2,12 +2,12 @@
 
 internal import Primitives
 
-/// What a rule is about.
+/// The property of a topic that a rule constrains.
 public enum PolicySubject: Hashable, Sendable {
     case name, partitions, replicationFactor
     case setting(String)
 
-    /// The tenant that owns a topic; `{tenant}` in a pattern of names stands for it.
+    /// The tenant that owns a topic. In a name pattern, `{tenant}` stands for it.
     public static let owner = PolicySubject.setting("myelin.owner")
 
     public init(_ text: String) {
@@ -26,15 +26,15 @@ public enum PolicySubject: Hashable, Sendable {
     var isSetting: Bool { if case .setting = self { true } else { false } }
 }
 
-/// One thing that topics must be like: `partitions=1..12`, `retention.ms=..7d`, `compression.type=zstd|lz4`,
-/// `myelin.owner=required`, `name={tenant}.{word}`.
+/// One requirement for topics, such as `partitions=1..12`, `retention.ms=..7d`, `compression.type=zstd|lz4`,
+/// `myelin.owner=required` or `name={tenant}.{word}`.
 public struct PolicyRule: Hashable, Sendable {
     public enum Constraint: Hashable, Sendable {
-        /// The topic itself has a value.
+        /// The setting must be set on the topic itself.
         case required
-        /// Both ends belong to it; nil: there is no end.
+        /// Both bounds are inclusive; nil means unbounded.
         case range(min: Int64?, max: Int64?)
-        /// Of a list each element.
+        /// The value, or each element of a list value, must be one of these.
         case oneOf([String])
         case pattern(NamePattern)
     }
@@ -42,7 +42,7 @@ public struct PolicyRule: Hashable, Sendable {
     public let subject: PolicySubject
     public let constraint: Constraint
 
-    /// - Parameter text: What the subject must be, in the form that `constraintText` gives, or with other units.
+    /// - Parameter text: The constraint in the form of `constraintText`. Numbers may use any supported unit.
     public init(_ subject: PolicySubject, _ text: String) throws(PolicyRuleProblem) {
         self.subject = subject
         if subject == .name {
@@ -69,7 +69,7 @@ public struct PolicyRule: Hashable, Sendable {
         }
     }
 
-    /// Those that the constraint names; numbers in the unit of the setting.
+    /// The values that the constraint mentions, with numbers in the setting's base unit.
     public var values: [String] {
         switch constraint {
         case .required, .pattern: []
@@ -80,7 +80,7 @@ public struct PolicyRule: Hashable, Sendable {
 
     public var isRange: Bool { if case .range = constraint { true } else { false } }
 
-    /// What the subject must be, as people write it.
+    /// The constraint as a user would write it.
     public var constraintText: String {
         switch constraint {
         case .required: "required"
@@ -96,7 +96,7 @@ extension PolicyRule: CustomStringConvertible {
     public var description: String { "\(subject.text)=\(constraintText)" }
 }
 
-/// Two texts: a later version may know more constraints.
+/// A rule is encoded as two strings, so that later versions can add kinds of constraint.
 extension PolicyRule: Codable {
     private enum CodingKeys: String, CodingKey { case subject, constraint }
 
@@ -114,7 +114,7 @@ extension PolicyRule: Codable {
     }
 }
 
-/// Why a text is no rule.
+/// Why a text is not a valid rule.
 public enum PolicyRuleProblem: Error, Hashable, Sendable, CustomStringConvertible {
     case notAPattern(String)
     case notARange(String, String)

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// The names of Kafka's settings say what they count: `retention.ms`, `retention.bytes`.
+/// The suffix of a Kafka setting's name gives its unit, as in `retention.ms` and `retention.bytes`.
 extension PolicySubject {
     private var isTime: Bool { text.hasSuffix(".ms") }
     private var isSize: Bool { text.hasSuffix(".bytes") }
@@ -12,12 +12,12 @@ extension PolicySubject {
         Int64(text) ?? (isTime ? DurationText.parse(text) : isSize ? SizeText.parse(text) : nil)
     }
 
-    /// A number that can be compared: a time or size below 0 stands for one without end.
+    /// The value as a comparable number. A negative time or size means unlimited and becomes `Int64.max`.
     func quantity(of value: String) -> Int64? {
         number(in: value).map { (isTime || isSize) && $0 < 0 ? .max : $0 }
     }
 
-    /// The number in the largest unit that says it exactly.
+    /// Formats a number in the largest unit that represents it exactly.
     func text(of number: Int64) -> String {
         let units: [(String, Int64)] =
             isTime
@@ -29,6 +29,6 @@ extension PolicySubject {
         return "\(number / size)\(name)"
     }
 
-    /// The same for a value that may be no number.
+    /// Formats a value with a unit if it is a number, and otherwise returns it unchanged.
     func text(of value: String) -> String { Int64(value).map { text(of: $0) } ?? value }
 }

@@ -5,14 +5,14 @@ public struct PolicyViolation: Hashable, Sendable, Codable {
     public let topic: String
     public let policy: String
     public let rule: PolicyRule
-    /// What breaks it; nil: nothing is set.
+    /// The offending value; nil if none is set.
     public let found: String?
-    /// What the subject could be instead; empty where only people can say.
+    /// A value that would satisfy the rule; empty if none can be suggested.
     public let validValue: String
 }
 
 extension PolicyViolation: CustomStringConvertible {
-    /// `topic 'orders' breaks the policy 'sizes': partitions is 50; use 1 to 12, for example 12`.
+    /// For example: `topic 'orders' breaks the policy 'sizes': partitions is 50; use 1 to 12, for example '12'`.
     public var description: String {
         "topic '\(topic)' breaks the policy '\(policy)': \(problem)"
     }
@@ -36,6 +36,6 @@ extension PolicyViolation: CustomStringConvertible {
 }
 
 extension [PolicyViolation] {
-    /// All of them, for an answer that has one text.
+    /// All violations joined into one string, for responses that have a single error message.
     public var sentence: String { map(\.description).joined(separator: "; ") }
 }

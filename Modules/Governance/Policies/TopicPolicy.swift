@@ -2,11 +2,11 @@
 
 /// Rules that the platform's operators set for topics.
 public struct TopicPolicy: Hashable, Sendable, Codable {
-    /// Refusals name it.
+    /// The name shown in error messages.
     public let name: String
-    /// `payments.*` for topics that begin so, the name of one, or `*` for all.
+    /// The topics covered: a prefix such as `payments.*`, one topic's name, or `*` for all.
     public let topics: String
-    /// By subject.
+    /// Sorted by subject.
     public let rules: [PolicyRule]
 
     public init(name: String, topics: String = "*", rules: [PolicyRule]) {
@@ -21,8 +21,8 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
 
     /// The rules that a topic breaks.
     ///
-    /// - Parameter changed: Only rules about these; nil: all, for a new topic. So a topic that a later policy forbids can still
-    ///   be changed in other respects.
+    /// - Parameter changed: Checks only the rules for these subjects; nil checks all, as for a new topic. A topic that
+    ///   breaks a newer policy can thus still be changed in other respects.
     public func violations(of topic: PlannedTopic, changing changed: Set<PolicySubject>? = nil) -> [PolicyViolation] {
         guard covers(topic.name) else { return [] }
         return rules.filter { changed?.contains($0.subject) ?? true }.compactMap { rule in
@@ -33,14 +33,14 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
     }
 }
 
-/// What policies look at: a topic as it is to be.
+/// A topic as it would be after a creation or change. Policies are checked against it.
 public struct PlannedTopic: Hashable, Sendable {
     public var name: String
     public var partitionCount: Int
     public var replicationFactor: Int
-    /// Set on the topic itself.
+    /// The settings that are set on the topic itself.
     public var settings: [String: String]
-    /// What holds where the topic sets nothing; at least of the settings that rules are about.
+    /// The defaults that apply where the topic sets nothing. Must include every setting that a rule constrains.
     public var inherited: [String: String]
 
     public init(
@@ -54,7 +54,7 @@ public struct PlannedTopic: Hashable, Sendable {
         self.inherited = inherited
     }
 
-    /// nil: nobody.
+    /// The owning tenant; nil if there is none.
     var owner: String? { settings[PolicySubject.owner.text].flatMap { $0.isEmpty ? nil : $0 } }
 
     func value(of subject: PolicySubject) -> String? {
@@ -68,7 +68,7 @@ public struct PlannedTopic: Hashable, Sendable {
 }
 
 extension PolicyRule {
-    /// What the topic could have instead of what breaks the rule; nil: it breaks nothing. Empty where only people can say.
+    /// A value that would satisfy the rule, or nil if the topic already does. Empty if none can be suggested.
     fileprivate func validValue(for topic: PlannedTopic) -> String? {
         let value = topic.value(of: subject)
         switch constraint {

@@ -2,27 +2,27 @@
 
 public import Primitives
 
-/// A quota that applies to a client, and with whom the client shares it.
+/// A quota that applies to a client, and the group of clients that share it.
 public struct QuotaMatch: Hashable, Sendable {
-    /// What the quota is set on.
+    /// The entity that the quota is configured on.
     public let entity: QuotaEntity
-    /// Who draws on it together: the entity with the client's own names in place of defaults.
+    /// The clients that share the quota: the entity with its defaults replaced by this client's own names.
     public let sharers: QuotaEntity
     public let limit: Double
 }
 
-/// Which of the quotas that could apply to a client does (KIP-55). Each kind of quota is looked up for itself.
+/// Selects the quota that applies to a client (KIP-55). Each kind of quota is looked up separately.
 public enum QuotaPrecedence {
-    /// What the quota of a user's client can be set on, the most specific first.
+    /// The entities whose quota can apply to this user and client id, most specific first.
     public static func entities(user: String, clientID: String) -> [QuotaEntity] {
         [.named(user), .byDefault].flatMap { user in
             [.named(clientID), .byDefault, nil].map { QuotaEntity(user: user, clientID: $0) }
         } + [QuotaEntity(clientID: .named(clientID)), QuotaEntity(clientID: .byDefault)]
     }
 
-    /// The quota that applies to a user's client; nil: none does.
+    /// The quota that applies to this user and client id; nil if none does.
     ///
-    /// - Parameter limit: What is set on an entity itself.
+    /// - Parameter limit: Returns the limit configured on exactly that entity, if any.
     public static func match(
         user: String, clientID: String, limit: (QuotaEntity) -> Double?
     ) -> QuotaMatch? {

@@ -2,18 +2,18 @@
 
 public import Primitives
 
-/// A rate with a burst, and how long somebody who exceeded it has to wait.
+/// A rate limit with a burst allowance. It computes how long a client that exceeds it must wait.
 ///
-/// The whole memory is one instant, `paidUntil`: each use moves it on by the time that the use takes at the rate, and it
-/// never lags behind the present by more than the burst (the generic cell rate algorithm of ITU-T I.371). Who has it in
-/// the future waits for it. A burst of W seconds gives Kafka's throttle time, (observed − limit) / limit × W, without
-/// the samples: after a total of N the wait is N / limit − W in both.
+/// The only state is one instant, `paidUntil`. Each use advances it by the time that the use takes at the rate, and it
+/// never lags behind the present by more than the burst (the generic cell rate algorithm of ITU-T I.371). If it lies in
+/// the future, the client waits until then. A burst of W seconds gives Kafka's throttle time, (observed − limit) /
+/// limit × W, without keeping samples: after a total of N, the wait is N / limit − W in both.
 /// - SeeAlso: docs/decisions/0021-limits.md
 public struct RateLimit: Hashable, Sendable {
     public let perSecond: Double
-    /// How much unused time counts: what `perSecond` allows in it may be used at once.
+    /// How much idle time can be saved up. The amount that `perSecond` allows in this time may be used at once.
     public let burstNanoseconds: Int64
-    /// Longest single wait; what is owed beyond it stays owed.
+    /// The longest single wait. Any debt beyond it carries over.
     public let waitNanosecondsMax: Int64
 
     /// - Precondition: the rate is above 0, the burst and the wait are not negative.
@@ -29,7 +29,7 @@ public struct RateLimit: Hashable, Sendable {
     /// What can be used at once after a pause.
     public var burst: Double { perSecond * Double(burstNanoseconds) / 1_000_000_000 }
 
-    /// `paidUntil` of who has used nothing lately.
+    /// The `paidUntil` of a client that has been idle and has its full burst available.
     public func unused(at now: Instant) -> Instant {
         Instant(nanoseconds: now.nanoseconds.minus(burstNanoseconds))
     }
@@ -42,12 +42,13 @@ public struct RateLimit: Hashable, Sendable {
         return Instant(nanoseconds: start.minus(-cost))
     }
 
-    /// How long who has `paidUntil` is to wait, at most `waitNanosecondsMax`; 0 when within the limit.
+    /// The throttle time of a client whose use is paid until `paidUntil`, at most `waitNanosecondsMax`; 0 within the
+    /// limit.
     public func waitNanoseconds(of paidUntil: Instant, at now: Instant) -> Int64 {
         min(debtNanoseconds(of: paidUntil, at: now), waitNanosecondsMax)
     }
 
-    /// The same debt under another limit: what was used and not paid for yet is paid for at the new rate.
+    /// Converts `paidUntil` from the `old` limit to this one, so that the outstanding amount is paid at the new rate.
     public func paidUntil(_ paidUntil: Instant, under old: RateLimit, at now: Instant) -> Instant {
         let owed = Double(old.debtNanoseconds(of: paidUntil, at: now)) / 1_000_000_000 * old.perSecond
         guard owed > 0 else { return max(paidUntil, unused(at: now)) }
@@ -62,7 +63,7 @@ extension RateLimit {
 }
 
 extension Int64 {
-    /// The difference, or the nearest number there is.
+    /// Saturating subtraction.
     fileprivate func minus(_ other: Int64) -> Int64 {
         let (difference, overflow) = subtractingReportingOverflow(other)
         return overflow ? (other < 0 ? .max : .min) : difference

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension Rows {
-    /// Tokens that programs of an account use; sessions of browsers are not among them.
+    /// An account's API tokens, without its browser sessions.
     public func apiTokens(of account: Account) throws -> [AccessToken] {
         try all(AccessToken.self, where: "account", is: account.email).filter { $0.use == .api }
     }
 }
 
 extension Draft {
-    /// Gives an account another password, and ends its sessions in browsers but the one that asks.
+    /// Changes an account's password and ends all its browser sessions except `session`.
     public mutating func changePassword(
         of account: Account, hash: String, keeping session: String?
     ) throws {
@@ -23,9 +23,10 @@ extension Draft {
         }
     }
 
-    /// The account of somebody whose email address an identity provider vouches for; made at the first time.
+    /// The account for an email address that an identity provider has verified. It is created at the first sign-in.
     ///
-    /// One that was registered by password before may be a stranger's, who only knew the address: its password and tokens end.
+    /// An account registered earlier with a password may belong to a stranger who merely knew the address, so its
+    /// password and tokens are revoked.
     public mutating func signIn(provedEmail email: String, name: String, admins: [String]) throws -> Account {
         guard var account = try find(Account.self, try Self.normalized(email: email)) else {
             let name = String(name.filter { !$0.isNewline }.prefix(100))

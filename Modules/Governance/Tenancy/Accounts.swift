@@ -2,14 +2,14 @@
 
 public import Primitives
 
-/// Somebody who signs in to the portal.
+/// A person who signs in to the portal.
 public struct Account: Row {
     public static let kind = "account"
 
-    /// In small letters; its id.
+    /// The account's id, in lower case.
     public var email: String
     public var name: String
-    /// Of a local account, as `PasswordHash` writes it; nil for one that signs in through an identity provider.
+    /// The password in `PasswordHash` format; nil for an account that signs in through an identity provider.
     public var passwordHash: String?
     public var isPlatformAdmin = false
     public var isDisabled = false
@@ -17,7 +17,7 @@ public struct Account: Row {
     public var id: String { email }
 }
 
-/// What a pipeline or a browser shows instead of a password.
+/// A token that a program or browser presents instead of a password.
 public struct AccessToken: Row {
     public static let kind = "token"
 
@@ -28,7 +28,7 @@ public struct AccessToken: Row {
         case api
     }
 
-    /// Stands in the token before the secret.
+    /// The public part of the token, which precedes the secret.
     public var id: String
     public var account: String
     public var label: String
@@ -36,15 +36,16 @@ public struct AccessToken: Row {
     /// SHA-256 of the secret, in hexadecimal digits.
     public var secretHash: String
     public var createdAt: Timestamp
-    /// nil: until it is revoked.
+    /// Nil if the token is valid until revoked.
     public var expiresAt: Timestamp?
 }
 
 extension Draft {
-    /// Makes an account. The very first one is the platform's administrator where `admins` names nobody.
+    /// Creates an account. If `admins` is empty, the very first account becomes a platform administrator.
     ///
     /// - Parameters:
-    ///   - passwordHash: nil for a person whose email an identity provider vouches for. Anybody can register any email with a password.
+    ///   - passwordHash: nil if an identity provider has verified the email. With a password the email is unverified,
+    ///     so being listed in `admins` has no effect.
     ///   - admins: Emails of the platform's administrators, as the portal's settings name them.
     public mutating func register(
         name: String, email: String, passwordHash: String?, admins: [String]
@@ -86,7 +87,7 @@ extension Draft {
         delete(token)
     }
 
-    /// One address in one spelling: without spaces around it and in small letters.
+    /// Trims and lowercases an email address, and throws if it is not valid.
     static func normalized(email: String) throws -> String {
         let trimmed = email.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed()
         let email = String(trimmed).lowercased()
@@ -100,7 +101,7 @@ extension Draft {
         return email
     }
 
-    /// A text that people wrote for people: on one line, within a length.
+    /// Trims and validates free text, which must be a single line of at most `countMax` characters.
     func text(
         _ text: String, _ field: String, countMax: Int, example: String, isOptional: Bool = false
     ) throws -> String {
@@ -118,7 +119,7 @@ extension Draft {
     }
 }
 
-/// Something that happens once in the life of a portal.
+/// A one-time event in the life of a portal, such as the creation of the first account.
 struct Milestone: Row {
     static let kind = "milestone"
     static let firstAccount = "first-account"

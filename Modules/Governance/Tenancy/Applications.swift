@@ -2,25 +2,25 @@
 
 public import Primitives
 
-/// A program of a tenant, and the user that it is for the cluster.
+/// A tenant's application, which has its own user in the cluster.
 public struct ClientApplication: ProvisionedRow {
     public static let kind = "application"
 
-    /// The cluster it works with.
+    /// The cluster that the application uses.
     public var environment: String
     public var tenant: String
-    /// Without that of its tenant.
+    /// The name without the tenant's prefix.
     public var name: String
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
-    /// As its tenant has it; nil: no limit of its own.
+    /// A copy of the tenant's quota; nil if there is none.
     public var quota: ByteRates?
     public var createdBy: String
     public var createdAt: Timestamp
-    /// When its password was given out last; nil before the first.
+    /// When the application's password was last issued; nil if it has none.
     public var keyedAt: Timestamp?
 
-    /// `tenant.name`: what clients log in as.
+    /// The user name that clients log in with: `tenant.name`.
     public var user: String { "\(tenant).\(name)" }
     public var principal: String { "User:\(user)" }
     public var id: String { Self.id(environment, user) }
@@ -29,7 +29,7 @@ public struct ClientApplication: ProvisionedRow {
 }
 
 extension Rows {
-    /// The application, if the account has the role in its tenant.
+    /// The application, if the account has at least the `needed` role in its tenant.
     public func application(
         _ user: String, in environment: String, for account: Account, as needed: TenantRole
     ) throws -> ClientApplication {
@@ -57,9 +57,9 @@ extension Draft {
         return application
     }
 
-    /// Notes that an application was given a password, or that it has none any more.
+    /// Records that an application's password was issued or removed.
     ///
-    /// - Throws: `.notFound` for one that was deleted meanwhile.
+    /// - Throws: `.notFound` if the application was deleted meanwhile.
     public mutating func noteKey(of done: ClientApplication, isSet: Bool) throws {
         guard var application = try find(ClientApplication.self, done.id), application.createdAt == done.createdAt,
             application.state != .removing
@@ -68,7 +68,7 @@ extension Draft {
         put(application)
     }
 
-    /// Takes an application, its credentials and its access away.
+    /// Starts deleting an application, its credentials and its access.
     public mutating func deleteApplication(
         _ user: String, in environment: String, by account: Account
     ) throws -> ClientApplication {

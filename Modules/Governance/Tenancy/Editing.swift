@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension Draft {
-    /// Changes what people know of a tenant; nil leaves a thing as it is.
+    /// Updates a tenant's details. A nil argument leaves that field unchanged.
     public mutating func updateTenant(
         _ name: String, costCentre: String?, contact: String?, by account: Account
     ) throws -> Tenant {
@@ -16,7 +16,7 @@ extension Draft {
         return tenant
     }
 
-    /// Takes a tenant away that owns nothing any more.
+    /// Deletes a tenant, which must own no topics or applications.
     public mutating func deleteTenant(_ name: String, by account: Account) throws {
         let tenant = try tenant(name, for: account, as: .admin)
         let applications = try all(ClientApplication.self, where: "tenant", is: name)
@@ -31,7 +31,7 @@ extension Draft {
         delete(tenant)
     }
 
-    /// Shuts an account out or lets it in again, or changes whether it may do everything; nil leaves a thing as it is.
+    /// Disables or enables an account, or changes its administrator status. A nil argument leaves that field unchanged.
     public mutating func editAccount(
         _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, by admin: Account
     ) throws -> Account {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What an account is greeted with: where it belongs, and what waits for it.
+/// The data for an account's start page: its tenants and its open requests.
 public struct Overview: Sendable {
-    /// The tenants of which it is a member, by name, with its role there.
+    /// The account's memberships and roles, sorted by tenant.
     public var memberships: [Member] = []
-    /// Open requests that wait for its decision, the oldest first.
+    /// Open requests that the account can decide, oldest first.
     public var toDecide: [ApprovalRequest] = []
-    /// Open requests of its own, the newest first.
+    /// Open requests that the account has made, newest first.
     public var asked: [ApprovalRequest] = []
-    /// The first three steps, and whether some tenant of the account has done them.
+    /// The three getting-started steps: whether the account has a tenant, and a tenant with an application or a topic.
     public var hasTenant: Bool { !memberships.isEmpty }
     public var hasApplication = false
     public var hasTopic = false
@@ -32,7 +32,7 @@ extension Rows {
         return overview
     }
 
-    /// Requests of the account, those of its tenants, and those that it decides on; the newest first.
+    /// The requests made by the account or its tenants, and those that it decides, newest first.
     public func requests(for account: Account) throws -> [ApprovalRequest] {
         let tenants = try all(Member.self, where: "account", is: account.email)
         var found = try all(ApprovalRequest.self, where: "createdBy", is: account.email)
@@ -45,7 +45,7 @@ extension Rows {
         return found.filter { seen.insert($0.id).inserted }.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) }
     }
 
-    /// Who belongs to a tenant, by email; for its members.
+    /// A tenant's members, sorted by email. The account must be at least a viewer of the tenant.
     public func members(of tenant: String, for account: Account) throws -> [Member] {
         try self.tenant(tenant, for: account, as: .viewer)
         return try all(Member.self, where: "tenant", is: tenant)

@@ -2,25 +2,25 @@
 
 public import Primitives
 
-/// How far something is that the cluster has to have: portals bring it about, and may do so again.
+/// How far a row has been applied to the cluster. Any portal may apply it, and may do so more than once.
 public enum ProvisioningState: String, Codable, CaseIterable, Sendable {
-    /// Decided, and not yet in the cluster, or not certainly.
+    /// Decided, but not yet known to exist in the cluster.
     case requested
     case ready
-    /// To be taken out of the cluster; then the row is deleted.
+    /// To be removed from the cluster, after which the row is deleted.
     case removing
 }
 
-/// Why the cluster does not have yet what a row says.
+/// Why a row could not yet be applied to the cluster, and when to retry.
 public struct ProvisioningTrouble: Codable, Hashable, Sendable {
     private static let pauseMillisecondsMax: Int64 = 300_000
 
-    /// Of the last attempt, in a sentence.
+    /// Why the last attempt failed, as a sentence.
     public var reason: String
     public var attemptCount: Int
     public var nextAttemptAt: Timestamp
 
-    /// The pauses grow from one second to five minutes.
+    /// The retry delay doubles from one second up to five minutes.
     public init(_ reason: String, after earlier: Self?, at now: Timestamp) {
         self.reason = reason
         attemptCount = (earlier?.attemptCount ?? 0) + 1
@@ -29,7 +29,7 @@ public struct ProvisioningTrouble: Codable, Hashable, Sendable {
     }
 }
 
-/// A row that a cluster has to follow.
+/// A row that describes something to be provisioned in a cluster.
 public protocol ProvisionedRow: Row, Hashable {
     var environment: String { get }
     var state: ProvisioningState { get set }
@@ -38,14 +38,14 @@ public protocol ProvisionedRow: Row, Hashable {
 }
 
 extension ProvisionedRow {
-    /// Says what the cluster has to do next. Earlier trouble does not hold that up.
+    /// Sets the state to provision next, and clears any retry delay from earlier failures.
     mutating func ask(for state: ProvisioningState) { (self.state, trouble) = (state, nil) }
 }
 
 extension Draft {
-    /// Notes that the cluster was made as `done` says.
+    /// Records that `done` was applied to the cluster.
     ///
-    /// - Returns: What the cluster has to be made like next, because the row was changed meanwhile; nil: it is as it should be.
+    /// - Returns: The row to apply next if it changed meanwhile; nil if the cluster is up to date.
     public mutating func confirm<R: ProvisionedRow>(_ done: R) throws -> R? {
         guard var current = try find(R.self, done.id) else {
             var rest = done
@@ -64,7 +64,7 @@ extension Draft {
             return nil
         }
         expected.state = .ready
-        // Another portal has done the same, and was quicker.
+        // Another portal has already applied and confirmed the same row.
         if current == expected, done.state == .requested { return nil }
         if current.state == .ready {
             current.state = .requested
@@ -73,7 +73,7 @@ extension Draft {
         return current
     }
 
-    /// Notes why the cluster could not be made as `row` says, and when that is tried again.
+    /// Records why `row` could not be applied to the cluster, and schedules a retry.
     public mutating func postpone<R: ProvisionedRow>(_ row: R, because reason: String) throws {
         guard var current = try find(R.self, row.id), current.state == row.state else { return }
         current.trouble = ProvisioningTrouble(reason, after: current.trouble, at: now)

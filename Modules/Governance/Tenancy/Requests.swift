@@ -10,12 +10,12 @@ public struct TopicAccess: ProvisionedRow {
 
     public var environment: String
     public var topic: String
-    /// `tenant.name`.
+    /// The application's user name: `tenant.name`.
     public var application: String
     public var operation: Operation
-    /// The request that asked for it.
+    /// The id of the request that asked for this access.
     public var request: String
-    /// nil: until it is revoked.
+    /// Nil if the access lasts until revoked.
     public var expiresAt: Timestamp?
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
@@ -23,13 +23,13 @@ public struct TopicAccess: ProvisionedRow {
     public var id: String { "\(environment)/\(topic)/\(application)/\(operation.rawValue)" }
 }
 
-/// Something that another one than the person who asks decides on.
+/// A request that needs the approval of a tenant's or the platform's administrators.
 public struct ApprovalRequest: Row {
     public static let kind = "request"
 
     public enum Subject: Codable, Sendable {
         case access(TopicAccess)
-        /// A topic outside the guardrails, and which of them it breaks.
+        /// A topic that breaks the cluster's policies, with the list of violations.
         case topic(OwnedTopic, violations: [String])
     }
 
@@ -39,7 +39,7 @@ public struct ApprovalRequest: Row {
     public var subject: Subject
     /// The tenant of the person who asks.
     public var tenant: String
-    /// The tenant whose administrators decide; empty: those of the platform.
+    /// The tenant whose administrators decide; empty if the platform's administrators do.
     public var decider: String
     public var purpose: String
     public var state = State.open
@@ -51,9 +51,9 @@ public struct ApprovalRequest: Row {
 }
 
 extension Draft {
-    /// Asks for an application's access to a topic. It is granted at once when nobody else has to be asked.
+    /// Requests access to a topic for an application. It is granted at once if the requester may also approve it.
     ///
-    /// - Parameter id: Of the new request; unique.
+    /// - Parameter id: A unique id for the new request.
     public mutating func requestAccess(
         id: String, to topic: String, for application: String, _ operation: TopicAccess.Operation,
         in environment: String, purpose: String, expiresAt: Timestamp?, by account: Account
@@ -92,7 +92,7 @@ extension Draft {
         return request
     }
 
-    /// Asks the platform's administrators for a topic outside the guardrails.
+    /// Asks the platform's administrators to approve a topic that breaks the cluster's policies.
     public mutating func requestTopic(
         id: String, _ plan: TopicPlan, violations: [String], of tenant: String, in environment: String,
         by account: Account
@@ -119,7 +119,8 @@ extension Draft {
         return request
     }
 
-    /// Ends an access that was granted. Its owner may, and so may the tenant that has it.
+    /// Revokes a granted access or withdraws an open request. The caller must be a decider of the request, or at least
+    /// a developer in the requesting tenant.
     public mutating func revoke(_ id: String, reason: String?, by account: Account) throws -> ApprovalRequest {
         guard var request = try find(ApprovalRequest.self, id), try sees(request, account) else {
             throw TenancyRefusal.notFound("request", name: id)
@@ -187,7 +188,7 @@ extension Draft {
         if request.createdBy != account?.email { try tell(request.tenant, .requestSettled, about: request) }
     }
 
-    /// Ends an access whose time is over, and the request that it came from.
+    /// Ends an expired access and the request that it came from.
     public mutating func expire(_ id: String) throws {
         guard var access = try find(TopicAccess.self, id), let end = access.expiresAt, end <= now,
             access.state != .removing
@@ -200,7 +201,7 @@ extension Draft {
         }
     }
 
-    /// Ends access that was granted, and requests for more, because the application or the topic goes.
+    /// Revokes the matching grants and requests, because their application or topic is being deleted.
     mutating func endAccess(
         _ granted: [TopicAccess], asked: [ApprovalRequest], because reason: String, by account: Account,
         where matches: (TopicAccess) -> Bool
@@ -217,7 +218,7 @@ extension Draft {
 }
 
 extension ApprovalRequest {
-    /// The access that it is about; nil where it is about something else.
+    /// The requested access; nil if the request is for a topic.
     public var access: TopicAccess? {
         guard case .access(let access) = subject else { return nil }
         return access
@@ -229,7 +230,7 @@ extension Rows {
         try request.decider.isEmpty ? account.isPlatformAdmin : role(of: account, in: request.decider) == .admin
     }
 
-    /// Those who asked, their tenant, and those who decide.
+    /// A request is visible to its author, the members of the author's tenant, and its deciders.
     public func sees(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
         try decides(request, account) || request.createdBy == account.email
             || role(of: account, in: request.tenant) != nil

@@ -3,7 +3,7 @@
 public import OrderedCollections
 public import Primitives
 
-/// What is known of one thing: an account, a tenant, a topic. Stored as a JSON document under its kind and id.
+/// One stored entity, such as an account, tenant or topic. It is stored as a JSON document under its kind and id.
 ///
 /// - SeeAlso: docs/formats/tables.md
 public protocol Row: Codable, Sendable {
@@ -12,23 +12,23 @@ public protocol Row: Codable, Sendable {
     var id: String { get }
 }
 
-/// Rows as they are at one moment.
+/// A consistent snapshot of the rows.
 public protocol Rows {
     /// The row of this id; nil when there is none.
     func find<R: Row>(_ type: R.Type, _ id: String) throws -> R?
 
-    /// Rows of a type whose member has a value, ascending by id.
+    /// The rows of a type whose JSON field `member` equals `value`, sorted by id.
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R]
 }
 
-/// Rows with changes that a decision makes to them; later steps of the decision see the earlier ones.
+/// A snapshot of the rows plus the pending changes of one decision. `find` sees those changes.
 ///
-/// Decisions are extensions of it: pure functions of the rows, the account that asks and the time. They throw a
-/// `TenancyRefusal`, or what reading the rows throws, and then nothing is written.
+/// Decisions are extensions of this type: pure functions of the rows, the calling account and the time. If one throws,
+/// with a `TenancyRefusal` or a read error, nothing is written.
 public struct Draft<Base: Rows>: Rows {
     private let base: Base
     public let now: Timestamp
-    /// By kind and id, in the order in which they were made; nil for a deleted row.
+    /// The pending changes by kind and id, in the order in which they were made; nil for a deleted row.
     public private(set) var changes: OrderedDictionary<RowKey, (any Row)?> = [:]
 
     public init(_ base: Base, at now: Timestamp) {
@@ -49,7 +49,7 @@ public struct Draft<Base: Rows>: Rows {
         return try base.find(type, id)
     }
 
-    /// Rows that this decision has changed are there as they were.
+    /// Reads the snapshot only, so the result does not reflect this draft's changes.
     public func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
         try base.all(type, where: member, is: value)
     }
@@ -66,14 +66,14 @@ public struct RowKey: Hashable, Sendable {
     }
 }
 
-/// Why a decision is no.
+/// Why a decision was refused.
 public enum TenancyRefusal: Error, Hashable, Sendable {
-    /// There is no such thing, or the account may not know that there is.
+    /// The entity does not exist, or the account is not allowed to know that it does.
     case notFound(_ what: String, name: String)
     case alreadyExists(_ what: String, name: String)
     /// The account lacks a role.
     case forbidden(needs: String)
-    /// - Parameter validValue: one that would be taken.
+    /// - Parameter validValue: An example of a value that would be accepted.
     case invalid(field: String, _ message: String, validValue: String)
     /// It cannot be done in the present state.
     case conflict(_ message: String)

@@ -6,20 +6,20 @@ public import Primitives
 public struct Tenant: Row {
     public static let kind = "tenant"
 
-    /// Its id, and the first part of the names of all that it owns.
+    /// The tenant's id, and the prefix of the names of everything that it owns.
     public var name: String
-    /// Where its costs go.
+    /// The cost centre that the tenant is charged to.
     public var costCentre: String
-    /// Where others ask it: a channel, an address.
+    /// How to reach the team, such as a chat channel or an email address.
     public var contact: String
-    /// What each of its applications may send and read; nil: no limit of its own.
+    /// The quota for each of the tenant's applications; nil if there is none.
     public var quota: ByteRates?
     public var createdBy: String
     public var createdAt: Timestamp
     public var id: String { name }
 }
 
-/// Limits of one application at each broker, in bytes a second; nil: none.
+/// One application's quota per broker, in bytes per second. Nil means unlimited.
 public struct ByteRates: Codable, Hashable, Sendable {
     public var produced: Int64?
     public var consumed: Int64?
@@ -30,13 +30,13 @@ public struct ByteRates: Codable, Hashable, Sendable {
     }
 }
 
-/// What an account may do in a tenant; each role may do what those before it may.
+/// An account's rights in a tenant. Each role includes the rights of the roles before it.
 public enum TenantRole: String, Codable, CaseIterable, Comparable, Sendable {
     /// Sees the tenant's applications, requests and figures.
     case viewer
-    /// Makes topics, applications and keys, and asks for access.
+    /// Creates topics, applications and keys, and requests access.
     case developer
-    /// Decides on requests, names members, deletes.
+    /// Decides requests, manages members, and deletes topics and applications.
     case admin
 
     public static func < (left: Self, right: Self) -> Bool { left.rank < right.rank }
@@ -57,15 +57,15 @@ public struct Member: Row {
 }
 
 extension Rows {
-    /// nil for an account that is not a member; the platform's administrators may do everything everywhere.
+    /// The account's role, or nil if it is not a member. Platform administrators are administrators of every tenant.
     public func role(of account: Account, in tenant: String) throws -> TenantRole? {
         if account.isPlatformAdmin { return .admin }
         return try find(Member.self, Member.id(tenant, account.email))?.role
     }
 
-    /// The tenant, if the account has the role in it.
+    /// The tenant, if the account has at least the `needed` role in it.
     ///
-    /// - Throws: `.notFound` for an account that is not a member, so that it does not learn what others have.
+    /// - Throws: `.notFound` if the account is not a member, so that it cannot discover other tenants.
     @discardableResult
     public func tenant(_ name: String, for account: Account, as needed: TenantRole) throws -> Tenant {
         guard let tenant = try find(Tenant.self, name), let role = try role(of: account, in: name) else {
@@ -79,7 +79,7 @@ extension Rows {
 }
 
 extension Draft {
-    /// Makes a tenant whose administrator is the account that asks.
+    /// Creates a tenant with `account` as its administrator.
     public mutating func createTenant(
         _ name: String, costCentre: String = "", contact: String = "", by account: Account
     ) throws -> Tenant {
@@ -95,9 +95,9 @@ extension Draft {
         return tenant
     }
 
-    /// Limits the applications of a tenant. For the platform's administrators.
+    /// Sets the quota of a tenant's applications. Only platform administrators may do this.
     ///
-    /// - Returns: the applications, for which the cluster has to follow.
+    /// - Returns: The changed applications, which must be provisioned again.
     public mutating func setQuota(
         _ quota: ByteRates?, of tenant: String, by account: Account
     ) throws -> [ClientApplication] {
@@ -118,7 +118,7 @@ extension Draft {
         return applications
     }
 
-    /// Gives an email address a role in a tenant, or takes it away. A tenant keeps at least one administrator.
+    /// Gives an email address a role in a tenant, or removes it if `role` is nil. The last administrator must stay.
     public mutating func setRole(
         _ role: TenantRole?, of email: String, in tenant: String, by account: Account
     ) throws {
@@ -138,7 +138,7 @@ extension Draft {
         }
     }
 
-    /// Names of tenants and applications, and what follows the tenant's name in that of a topic.
+    /// Validates the name of a tenant or an application, or the part of a topic's name after the tenant prefix.
     static func check(name: String, _ field: String, example: String, allowsDots: Bool = false) throws {
         let isValid =
             (2...60).contains(name.utf8.count) && name.first?.isLetter == true && name.last != "-" && name.last != "."

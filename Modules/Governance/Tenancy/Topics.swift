@@ -2,33 +2,33 @@
 
 public import Primitives
 
-/// What people know of a topic beside what the cluster has of it.
+/// The portal's record of a topic: its owner, its description and its desired configuration.
 public struct OwnedTopic: ProvisionedRow {
     public static let kind = "topic"
 
-    /// How carefully its data has to be treated.
+    /// How sensitive the topic's data is.
     public enum Classification: String, Codable, CaseIterable, Sendable {
         case open, `internal`, confidential, personal
     }
 
     public var environment: String
-    /// As the cluster has it.
+    /// The full topic name, as in the cluster.
     public var name: String
-    /// The tenant that owns it; empty where nobody knows.
+    /// The owning tenant; empty if unknown.
     public var tenant: String
     public var description: String
     public var classification = Classification.internal
-    /// Members of its JSON records whose values pages do not show.
+    /// The JSON fields of its records whose values the portal's pages hide.
     public var maskedFields: [String] = []
-    /// What the cluster is to have; 0 takes its default, and leaves a topic that is there as it is.
+    /// The desired partition count. 0 means the cluster's default for a new topic, and no change for an existing one.
     public var partitionCount: Int32 = 0
-    /// Those that people have set; an empty value takes the cluster's default.
+    /// The settings that users have set. An empty value means the cluster's default.
     public var settings: [String: String] = [:]
-    /// The approved request by which it may break the cluster's policies.
+    /// The id of the approved request that exempts the topic from the cluster's policies.
     public var exception: String?
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
-    /// Empty for one that was found in the cluster.
+    /// Empty for a topic that was discovered in the cluster.
     public var createdBy: String
     public var createdAt: Timestamp
 
@@ -37,22 +37,22 @@ public struct OwnedTopic: ProvisionedRow {
     public static func id(_ environment: String, _ name: String) -> String { "\(environment)/\(name)" }
 }
 
-/// What somebody wants to change; nil leaves a thing as it is.
+/// A requested change to a topic. A nil field is left unchanged.
 public struct TopicEdit: Hashable, Sendable {
     public var description: String?
     public var classification: OwnedTopic.Classification?
     public var maskedFields: [String]?
-    /// More than there are.
+    /// The new partition count, which must exceed the current one.
     public var partitionCount: Int32?
-    /// Only those to change; an empty value takes the cluster's default.
+    /// Only the settings to change. An empty value restores the cluster's default.
     public var settings: [String: String] = [:]
 
     public init() {}
 }
 
-/// What somebody wants a new topic to be.
+/// The requested properties of a new topic.
 public struct TopicPlan: Hashable, Sendable {
-    /// With or without the tenant's name before it.
+    /// The name, with or without the tenant prefix.
     public var name: String
     public var partitionCount: Int32 = 0
     public var settings: [String: String] = [:]
@@ -63,7 +63,7 @@ public struct TopicPlan: Hashable, Sendable {
 }
 
 extension Draft {
-    /// The row of a topic that a tenant's member wants; the cluster does not have it yet.
+    /// Validates `plan` and builds the row for the new topic, without storing it.
     public func plannedTopic(
         _ plan: TopicPlan, of tenant: String, in environment: String, by account: Account
     ) throws -> OwnedTopic {
@@ -91,7 +91,7 @@ extension Draft {
         }
     }
 
-    /// Has a topic created that is inside the guardrails.
+    /// Stores a new topic for provisioning. The topic must satisfy the cluster's policies.
     public mutating func createTopic(
         _ plan: TopicPlan, of tenant: String, in environment: String, by account: Account
     ) throws -> OwnedTopic {
@@ -100,7 +100,7 @@ extension Draft {
         return topic
     }
 
-    /// Says who owns a topic that the cluster has already. For the platform's administrators.
+    /// Assigns an existing topic to a tenant. Only platform administrators may do this.
     public mutating func adoptTopic(
         _ name: String, of tenant: String, in environment: String, description: String, by account: Account
     ) throws -> OwnedTopic {
@@ -117,7 +117,7 @@ extension Draft {
         return topic
     }
 
-    /// Changes what people know of a topic, and what the cluster is to have.
+    /// Updates a topic's catalogue details and its desired configuration.
     public mutating func updateTopic(
         _ name: String, in environment: String, _ edit: TopicEdit, by account: Account
     ) throws -> OwnedTopic {
@@ -144,7 +144,7 @@ extension Draft {
         return topic
     }
 
-    /// Takes a topic with its records away, and all access to it.
+    /// Starts deleting a topic, with its records and all access to it.
     public mutating func deleteTopic(_ name: String, in environment: String, by account: Account) throws -> OwnedTopic {
         var topic = try ownedTopic(name, in: environment, for: account, as: .admin)
         topic.ask(for: .removing)
@@ -159,7 +159,7 @@ extension Draft {
 
     /// Makes a row for a topic that was found in the cluster.
     ///
-    /// - Parameter owner: As the topic itself says; nil: its name may tell.
+    /// - Parameter owner: The topic's `myelin.owner` setting. If it names no tenant, the topic's name prefix is tried.
     public mutating func catalogTopic(_ name: String, owner: String?, in environment: String) throws {
         guard try find(OwnedTopic.self, OwnedTopic.id(environment, name)) == nil else { return }
         let prefix = name.prefix { $0 != "." }
@@ -171,7 +171,7 @@ extension Draft {
                 createdBy: "", createdAt: now))
     }
 
-    /// Forgets a topic that the cluster no longer has, unless people have written something about it.
+    /// Removes the row of a discovered topic that the cluster no longer has, unless a user has described it.
     public mutating func uncatalogTopic(_ name: String, in environment: String) throws {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)), topic.createdBy.isEmpty,
             topic.description.isEmpty, topic.state == .ready
@@ -181,7 +181,7 @@ extension Draft {
 }
 
 extension Rows {
-    /// The topic, if the account has the role in the tenant that owns it.
+    /// The topic, if the account has at least the `needed` role in the tenant that owns it.
     public func ownedTopic(
         _ name: String, in environment: String, for account: Account, as needed: TenantRole
     ) throws -> OwnedTopic {

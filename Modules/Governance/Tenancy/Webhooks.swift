@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Where a tenant wants to be told what happened.
+/// A URL at which a tenant is notified of events.
 public struct Webhook: Row {
     public static let kind = "webhook"
 
@@ -16,18 +16,18 @@ public struct Webhook: Row {
     public var id: String
     public var tenant: String
     public var url: String
-    /// What its messages are signed with. It only proves that they come from the portal, and never leaves it again.
+    /// The key that signs its messages. It only proves that they come from the portal, and is never shown again.
     public var secret: String
-    /// Why the last message did not arrive; nil when it did.
+    /// Why the last delivery failed; nil if it succeeded.
     public var trouble: String?
     public var createdBy: String
     public var createdAt: Timestamp
 }
 
-/// A message on its way to a webhook. Any portal sends it, until it has arrived or was tried too often.
+/// A pending webhook message. Any portal may send it, until it is delivered or the attempts run out.
 public struct WebhookMessage: Row {
     public static let kind = "message"
-    /// The pauses between attempts double from 15 s on: the last one is an hour after the first.
+    /// The delay between attempts doubles from 15 s, so the last attempt is about an hour after the first.
     public static let attemptCountMax = 9
     private static let firstPauseMilliseconds: Int64 = 15_000
 
@@ -37,7 +37,7 @@ public struct WebhookMessage: Row {
     public var request: String
     public var createdAt: Timestamp
     public var attemptCount = 0
-    /// While an attempt may be under way, no other one begins.
+    /// Moved forward when an attempt begins, so that no other portal starts one at the same time.
     public var nextAttemptAt: Timestamp
 
     fileprivate mutating func begin(at now: Timestamp) {
@@ -47,7 +47,7 @@ public struct WebhookMessage: Row {
 }
 
 extension Draft {
-    /// Has the webhooks of a tenant told about a request.
+    /// Queues a message about a request for each of the tenant's webhooks.
     mutating func tell(_ tenant: String, _ event: Webhook.Event, about request: ApprovalRequest) throws {
         for webhook in try all(Webhook.self, where: "tenant", is: tenant) {
             let id = "\(request.id)-\(request.state.rawValue)-\(webhook.id)"
@@ -57,9 +57,9 @@ extension Draft {
         }
     }
 
-    /// Lets the caller send a message, which nobody else then does for a while.
+    /// Claims a message for the caller to send. No other portal sends it until the next attempt is due.
     ///
-    /// - Returns: where it goes, and what it is about; nil: somebody else sends it, or it was given up.
+    /// - Returns: The webhook and the request; nil if the message is not due, is gone, or was given up.
     public mutating func claim(_ id: String) throws -> (Webhook, ApprovalRequest)? {
         guard var message = try find(WebhookMessage.self, id), message.nextAttemptAt <= now else { return nil }
         guard message.attemptCount < WebhookMessage.attemptCountMax,
@@ -74,7 +74,7 @@ extension Draft {
         return (webhook, request)
     }
 
-    /// Notes whether a message has arrived; one that has not is sent again.
+    /// Records the result of a delivery. A failed message stays queued for a retry.
     public mutating func noteDelivery(of message: String, to webhook: String, trouble: String?) throws {
         if trouble == nil, let message = try find(WebhookMessage.self, message) { delete(message) }
         guard var webhook = try find(Webhook.self, webhook), webhook.trouble != trouble else { return }
@@ -83,8 +83,8 @@ extension Draft {
     }
 
     /// - Parameters:
-    ///   - id: Of the new webhook; unique.
-    ///   - secret: What its messages are to be signed with.
+    ///   - id: A unique id for the new webhook.
+    ///   - secret: The key that signs its messages.
     public mutating func addWebhook(
         id: String, url: String, secret: String, of tenant: String, by account: Account
     ) throws -> Webhook {
