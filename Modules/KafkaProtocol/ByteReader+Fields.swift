@@ -2,8 +2,8 @@
 
 import Primitives
 
-/// The longest string of the protocol in bytes: old versions measure it with an Int16, and new ones refuse more too, so that
-/// what arrived in one version can be answered in every other.
+/// The longest string of the protocol, in bytes. Old versions encode the length as an Int16. Flexible versions have the
+/// same limit, so that a string received in one version can be returned in any other.
 let stringByteCountMax = Int(Int16.max)
 
 extension ByteReader {
@@ -12,7 +12,7 @@ extension ByteReader {
         guard valid.contains(version) else { throw DecodeError(.invalidValue(Int64(version)), at: position) }
     }
 
-    /// A length or count as 32 bits, or as a varint of one more; −1 for null.
+    /// Reads a length or count: 32 bits, or in flexible versions a varint of the value plus one. Returns −1 for null.
     @inline(__always)
     private mutating func readLength(flexible: Bool) throws(DecodeError) -> Int {
         flexible ? Int(try readUnsignedVarint32()) - 1 : Int(try readInt32())
@@ -88,8 +88,8 @@ extension ByteReader {
         return try checkCount(count, elementByteCountMin: elementByteCountMin)
     }
 
-    /// How many of `count` elements to make room for at once: at most 64 bytes for each byte left, so that a small frame
-    /// cannot claim much memory. The rest grows as elements really arrive.
+    /// How many of `count` elements to reserve up front: at most 64 bytes per remaining input byte, so that a small
+    /// frame cannot claim much memory. The array grows further as elements are decoded.
     private func reservation<Element>(_ count: Int, of type: Element.Type) -> Int {
         min(count, remaining * 64 / MemoryLayout<Element>.stride)
     }
@@ -164,7 +164,7 @@ extension ByteReader {
         try checkCount(Int(try readUnsignedVarint32()), elementByteCountMin: 2)
     }
 
-    /// Tag of the next tagged field and the position right behind its value, which is not beyond the end.
+    /// The tag of the next tagged field and the end position of its value, which is checked against the input.
     mutating func readTag() throws(DecodeError) -> (tag: UInt32, end: Int) {
         let tag = try readUnsignedVarint32()
         let size = Int(try readUnsignedVarint32())
@@ -179,7 +179,7 @@ extension ByteReader {
         guard position == end else { throw DecodeError(.invalidValue(Int64(end)), at: position) }
     }
 
-    /// Passes over the tagged fields of a struct that knows none.
+    /// Skips the tagged fields of a struct that defines none.
     mutating func skipTaggedFields() throws(DecodeError) {
         for _ in 0..<(try readTaggedFieldCount()) {
             let field = try readTag()

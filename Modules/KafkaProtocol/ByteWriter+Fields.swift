@@ -32,7 +32,7 @@ extension ByteWriter {
         writeString(text, flexible: flexible)
     }
 
-    /// Writes words for people: what goes beyond the longest string is cut off, between characters.
+    /// Writes human-readable text, truncated at a Unicode scalar boundary if it exceeds the longest string.
     mutating func writeText(_ text: String, flexible: Bool) {
         guard text.utf8.count > stringByteCountMax else { return writeString(text, flexible: flexible) }
         var end = text.utf8.index(text.startIndex, offsetBy: stringByteCountMax)
@@ -58,7 +58,7 @@ extension ByteWriter {
         writeBytes(bytes, flexible: flexible)
     }
 
-    /// Writes the length of `field`, and its bytes when they are here; else notes in `cuts` where they belong.
+    /// Writes the length of `field` and any inline bytes. For external bytes, appends their position to `cuts` instead.
     mutating func writeRecordsField(_ field: RecordsField, flexible: Bool, cuts: inout [RecordsCut]) {
         switch field {
         case .null: writeLength(-1, flexible: flexible)

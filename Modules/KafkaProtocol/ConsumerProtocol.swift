@@ -4,7 +4,7 @@ public import Primitives
 
 /// A message that consumers put into the opaque bytes of a group, with its version in front.
 ///
-/// Versions only ever append fields, so one to come is read as the newest that is known, and what follows is ignored.
+/// New versions only append fields, so an unknown version is read as the newest known one and the rest is ignored.
 public protocol ConsumerProtocolMessage: ProtocolMessage {}
 
 extension ConsumerProtocolSubscription: ConsumerProtocolMessage {}

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The error codes of the Kafka protocol, with its own names (Kafka 4.3), and those of Myelin behind them.
+/// The error codes of the Kafka protocol under Kafka's names (as of Kafka 4.3), followed by Myelin's own.
 ///
-/// This is the only home of the numbers. Fields of messages hold the raw value, because a peer may know codes that this
-/// list does not.
+/// The numbers are defined only here. Message fields hold the raw value, because a peer may know codes that this list
+/// does not.
 public enum ErrorCode: Int16, CaseIterable, Sendable {
     case unknownServerError = -1
     case none = 0
@@ -143,7 +143,8 @@ public enum ErrorCode: Int16, CaseIterable, Sendable {
 
     /// The first code that is not Kafka's.
     public static let ownMin: Int16 = 10_000
-    /// The partition does not end at the `expectedEndOffset` of a produce request; `baseOffset` of the answer tells where it does.
+    /// The partition does not end at the produce request's `expectedEndOffset`. The response's `baseOffset` gives the
+    /// actual end.
     case endOffsetChanged = 10_000
 
     /// Whether a client may try the same request again, possibly after fresh metadata.
@@ -164,7 +165,7 @@ public enum ErrorCode: Int16, CaseIterable, Sendable {
 }
 
 extension ErrorCode {
-    /// As Kafka writes it: `UNKNOWN_TOPIC_OR_PARTITION`.
+    /// The name as Kafka spells it, such as `UNKNOWN_TOPIC_OR_PARTITION`.
     public var name: String {
         let letters = Array(String(describing: self))
         var name = ""

@@ -2,21 +2,20 @@
 
 public import Primitives
 
-/// What stands before every request in its frame.
+/// The header of every request frame.
 ///
-/// Version 0 ends after the correlation id, version 1 adds the client id, version 2 adds tagged fields. The first eight bytes
-/// are the same in all, so that a broker can answer what it does not know.
+/// Version 0 ends after the correlation id, version 1 adds the client id, and version 2 adds tagged fields. The first
+/// eight bytes are the same in all versions, so that a broker can respond even to an unsupported request.
 public struct RequestHeader: Equatable, Sendable {
-    /// The number of the API, also of one there is no code for.
+    /// The API key, which may be one that is not supported.
     public var apiKey: Int16
-    /// The version of the request, also one there is no code for.
+    /// The request's version, which may be one that is not supported.
     public var apiVersion: Int16
-    /// Comes back in the response header.
+    /// Echoed in the response header.
     public var correlationID: Int32
-    /// What the client calls itself; nil in version 0 and when it does not say.
+    /// The client id; nil in header version 0 or if the client sent none.
     public var clientID: String?
 
-    /// A header as a client writes it.
     public init(apiKey: Int16, apiVersion: Int16, correlationID: Int32, clientID: String?) {
         self.apiKey = apiKey
         self.apiVersion = apiVersion
@@ -26,8 +25,8 @@ public struct RequestHeader: Equatable, Sendable {
 
     /// Reads a header of the given header version, 0, 1 or 2.
     ///
-    /// The client id has a 16-bit length in all of them: a broker must read it before it knows which versions it shares with
-    /// the client (KIP-511).
+    /// The client id has a 16-bit length even in version 2, because a broker must read it before versions have been
+    /// negotiated (KIP-511).
     public init(decoding reader: inout ByteReader, headerVersion: Int16) throws(DecodeError) {
         apiKey = try reader.readInt16()
         apiVersion = try reader.readInt16()
@@ -47,21 +46,21 @@ public struct RequestHeader: Equatable, Sendable {
     }
 }
 
-/// The head of a frame that arrived, sorted by what a broker can do with it.
+/// The header of a received request, classified by whether the broker supports it.
 public enum IncomingRequest: Equatable, Sendable {
-    /// There is code for it; the reader stands at the body.
+    /// The API and version are supported, and the reader is positioned at the body.
     case supported(APIKey, RequestHeader)
-    /// The API is known, this version is not; the body was not looked at and the header has no client id.
+    /// The API is known but this version is not. The body was not read, and the header has no client id.
     ///
-    /// For `.apiVersions` the answer is a version 0 `ApiVersionsResponse` with error 35 and the versions there are (KIP-511);
-    /// for all others the connection is closed.
+    /// For `.apiVersions`, the response is a version 0 `ApiVersionsResponse` with error 35 and the supported versions
+    /// (KIP-511). For any other API the connection is closed.
     case unsupportedVersion(APIKey, RequestHeader)
-    /// Nothing is known but the first eight bytes; the connection is closed.
+    /// The API key is unknown, so only the first eight bytes were read. The connection is closed.
     case unknownAPI(RequestHeader)
 
     /// Reads the header of a request frame, whose length prefix is already gone.
     ///
-    /// - Throws: when the header is cut short or malformed: nothing can be answered.
+    /// - Throws: If the header is truncated or malformed, in which case no response is possible.
     public init(decoding reader: inout ByteReader) throws(DecodeError) {
         let start = reader
         let prefix = try RequestHeader(decoding: &reader, headerVersion: 0)
@@ -79,12 +78,11 @@ public enum IncomingRequest: Equatable, Sendable {
     }
 }
 
-/// What stands before every response in its frame. Version 1 adds tagged fields.
+/// The header of every response frame. Version 1 adds tagged fields.
 public struct ResponseHeader: Equatable, Sendable {
-    /// That of the request.
+    /// The correlation id of the request being answered.
     public var correlationID: Int32
 
-    /// The header of the answer to request `correlationID`.
     public init(correlationID: Int32) { self.correlationID = correlationID }
 
     /// Reads a header of the given header version, 0 or 1.
@@ -108,8 +106,8 @@ extension APIKey {
     /// Version of the header before a request of `version`.
     public func requestHeaderVersion(for version: Int16) -> Int16 { isFlexible(version) ? 2 : 1 }
 
-    /// Version of the header before a response of `version`: 0 for `.apiVersions` always, because the client does not yet
-    /// know what the broker understands (KIP-511).
+    /// Version of the header before a response of `version`: 0 for `.apiVersions` always, because the client does not
+    /// yet know what the broker understands (KIP-511).
     public func responseHeaderVersion(for version: Int16) -> Int16 {
         self != .apiVersions && isFlexible(version) ? 1 : 0
     }

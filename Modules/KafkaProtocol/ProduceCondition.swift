@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ProduceRequest {
-    /// What brokers that know `expectedEndOffset` list in ApiVersions. Others skip the field, and store the batch anywhere.
+    /// The feature that brokers list in ApiVersions if they support `expectedEndOffset`. Other brokers ignore that
+    /// field and append unconditionally.
     public static let conditionFeature = "myelin.append"
 }

@@ -15,7 +15,7 @@ public protocol ProtocolMessage: Equatable, Sendable {
     /// All fields at the protocol's defaults.
     init()
 
-    /// Reads one message and leaves `reader` behind it; whether that is the end of the frame is for the caller to check.
+    /// Reads one message and leaves `reader` after it. The caller checks whether that is the end of the frame.
     ///
     /// Bytes and records share the reader's memory. Unknown tagged fields are skipped.
     /// - Throws: `.invalidValue` for a version outside `validVersions`, else what is wrong with the bytes.
@@ -23,45 +23,44 @@ public protocol ProtocolMessage: Equatable, Sendable {
 
     /// Appends the message.
     ///
-    /// - Precondition: `version` is valid; a field that it lacks has its default, unless Kafka lets it be dropped; no
-    ///   field is nil where the version has no null; no string is longer than 32,767 bytes (texts for people are cut).
+    /// - Precondition: `version` is valid. Fields that it lacks have their defaults, unless Kafka marks them ignorable.
+    ///   No field is nil unless it is nullable in this version. No string exceeds 32,767 bytes (human-readable messages
+    ///   are truncated instead).
     func encode(into writer: inout ByteWriter, version: Int16)
 }
 
-/// What a client sends.
+/// A message that a client sends to a broker.
 public protocol ProtocolRequest: ProtocolMessage {
-    /// What answers it, in the same version.
+    /// The response type, which is encoded in the same version as the request.
     associatedtype Response: ProtocolResponse
-    /// The API it belongs to.
     static var apiKey: APIKey { get }
 
-    /// The answer that refuses all that is asked for.
+    /// A response that rejects everything in the request with `code`.
     func refusal(_ code: ErrorCode, version: Int16) -> Response
 }
 
-/// What a broker answers.
+/// A message that a broker sends in reply to a request.
 public protocol ProtocolResponse: ProtocolMessage {
-    /// The API it belongs to.
     static var apiKey: APIKey { get }
 
-    /// The first error code, in the order of the message, that is not 0; 0 without one.
+    /// The first non-zero error code in message order; 0 if there is none.
     var firstErrorCode: Int16 { get }
 
-    /// Takes in the entries of the answer to another part of the same request.
+    /// Merges in the entries of the response to another part of the same request.
     mutating func add(_ other: Self)
 }
 
-/// A response that tells the client how long it is not served (KIP-219).
+/// A response that tells the client how long it is throttled (KIP-219).
 public protocol ThrottledResponse: ProtocolResponse {
     var throttleTimeMs: Int32 { get set }
 }
 
-/// A struct inside a message, as decoding sees it.
+/// A struct nested in a message that can be decoded.
 protocol DecodableStructure: Equatable, Sendable {
     init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError)
 }
 
-/// A struct inside a message that holds no external records, as encoding sees it.
+/// A struct nested in a message that can be encoded directly, because it holds no external records.
 protocol EncodableStructure {
     func encode(into writer: inout ByteWriter, version: Int16)
 }
@@ -75,7 +74,6 @@ public struct ProtocolUUID: Hashable, Sendable {
     /// The last eight bytes on the wire.
     public let low: UInt64
 
-    /// Both halves, most significant first.
     public init(high: UInt64, low: UInt64) {
         self.high = high
         self.low = low

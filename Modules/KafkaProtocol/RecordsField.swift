@@ -4,11 +4,12 @@ public import Primitives
 
 /// The record bytes of one partition in a response.
 public enum RecordsField: Equatable, Sendable {
-    /// No records, not even an empty run.
+    /// A null field, which is different from an empty one.
     case null
-    /// The bytes are in memory; decoding gives these, sharing the frame.
+    /// The bytes are in memory. Decoding produces this case, sharing the frame's memory.
     case inline(SharedBytes)
-    /// `byteCount` bytes that the caller sends from elsewhere, such as a file, at the place that `encodeLayout` tells.
+    /// `byteCount` bytes that the caller sends from elsewhere, such as a file, at the position reported by
+    /// `encodeLayout`.
     case external(byteCount: Int)
 
     /// How many record bytes go out; 0 for null.
@@ -21,15 +22,13 @@ public enum RecordsField: Equatable, Sendable {
     }
 }
 
-/// A place in encoded bytes where record bytes belong that are not among them.
+/// A position in an encoded message where external record bytes must be inserted.
 public struct RecordsCut: Equatable, Sendable {
-    /// Index into the writer's bytes before which the record bytes go. Counts only bytes in the writer: not those of
-    /// earlier cuts.
+    /// The index in the writer's bytes at which to insert. It does not count the external bytes of earlier cuts.
     public let position: Int
-    /// How many bytes go there.
+    /// The number of external bytes to insert.
     public let byteCount: Int
 
-    /// A cut at `position` of a writer.
     public init(position: Int, byteCount: Int) {
         self.position = position
         self.byteCount = byteCount
