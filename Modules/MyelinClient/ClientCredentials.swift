@@ -3,7 +3,7 @@
 internal import ClusterSecurity
 internal import Transport
 
-/// What a client proves itself by, and whom it believes: with a user and a password, a certificate, or both.
+/// How a client authenticates (with a user and password, a certificate, or both), and which authorities it trusts.
 public struct ClientCredentials: Sendable {
     public enum Mechanism: String, Sendable {
         case scramSHA256 = "SCRAM-SHA-256"
@@ -11,15 +11,15 @@ public struct ClientCredentials: Sendable {
         case plain = "PLAIN"
     }
 
-    /// The user; nil: the client shows a certificate, or nothing.
+    /// The SASL user; nil if the client authenticates by certificate or not at all.
     public var user: String?
     public var password = ""
     public var mechanism = Mechanism.scramSHA256
-    /// PEM file with the authorities that sign the certificates of brokers; nil: those of the system.
+    /// A PEM file with the authorities that sign the brokers' certificates; nil uses the system's trust store.
     public var trustPath: String?
     /// PEM file with the client's certificate and its key.
     public var certificatePath: String?
-    /// False: plaintext, which brokers with `myelin.rpc.tls=required` do not serve.
+    /// If false, the client uses plaintext, which brokers with `myelin.rpc.tls=required` refuse.
     public var usesTLS = true
 
     public init(user: String? = nil, password: String = "", trustPath: String? = nil, certificatePath: String? = nil) {
@@ -45,7 +45,7 @@ public struct ClientCredentials: Sendable {
 }
 
 extension ClientCredentials: CustomStringConvertible, CustomReflectable {
-    /// Without the password.
+    /// Omits the password.
     public var description: String { "credentials of \(user ?? "no user")" }
     public var customMirror: Mirror { Mirror(self, children: []) }
 }

@@ -7,19 +7,19 @@ public import WireProtocol
 /// Why the client could not do what it was asked.
 public struct ClientError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Reason: Equatable, Sendable {
-        /// The broker refused, by Kafka's name for the error, for example `UNKNOWN_TOPIC_OR_PARTITION`.
+        /// The broker returned an error, given by its Kafka name, such as `UNKNOWN_TOPIC_OR_PARTITION`.
         case refused(String)
         /// The connection or the call failed.
         case rpc(RPCErrorCode)
-        /// No answer, or no success, before the deadline: what was sent may have been done.
+        /// The operation did not succeed before its deadline. What was sent may still have taken effect.
         case timedOut
         /// The producer or consumer was closed.
         case closed
         /// A setting or an argument is wrong.
         case invalidArgument
-        /// The bytes of the broker make no sense.
+        /// The broker's response is malformed.
         case malformedAnswer
-        /// A batch that is stored cannot be read. What follows it begins at `next`.
+        /// A stored batch cannot be read. The records after it begin at `next`.
         case damaged(TopicPartition, next: Offset)
     }
 
@@ -30,7 +30,7 @@ public struct ClientError: Error, Equatable, Sendable, CustomStringConvertible {
     public let remedy: String
     /// Whether the same call may succeed later; the client has already tried until its own deadline.
     public let isRetriable: Bool
-    /// Where the partition ends, with `.refused("END_OFFSET_CHANGED")`: see `Producer.append`.
+    /// The partition's actual end offset, set with `.refused("END_OFFSET_CHANGED")`. See `Producer.append`.
     public let endOffset: Offset?
 
     public init(
@@ -43,7 +43,7 @@ public struct ClientError: Error, Equatable, Sendable, CustomStringConvertible {
         self.endOffset = endOffset
     }
 
-    /// What is wrong and what to do.
+    /// The message, followed by the remedy.
     public var description: String { remedy.isEmpty ? message : "\(message). \(remedy)" }
 }
 
@@ -56,8 +56,8 @@ extension ClientError {
 
     /// - Parameters:
     ///   - subject: what the broker was asked about: a topic, a partition, a group.
-    ///   - detail: what the broker adds to its code.
-    ///   - endOffset: where the partition ends, if that is why.
+    ///   - detail: The error message that the broker sent with the code.
+    ///   - endOffset: The partition's actual end offset, for END_OFFSET_CHANGED.
     init(code: Int16, _ subject: String, detail: String? = nil, endOffset: Offset? = nil) {
         guard let known = ErrorCode(rawValue: code) else {
             self.init(.refused(String(code)), "\(subject): the broker answered with the unknown error \(code)")
@@ -68,10 +68,10 @@ extension ClientError {
             isRetriable: known.isRetriable, endOffset: endOffset)
     }
 
-    /// Whether the topic takes no batch of this size.
+    /// Whether the batch was rejected as too large for the topic.
     var isAboutSize: Bool { reason == .refused("MESSAGE_TOO_LARGE") || reason == .refused("RECORD_LIST_TOO_LARGE") }
 
-    /// - Parameter error: how the last try ended.
+    /// - Parameter error: The error of the last attempt.
     static func timedOut(_ what: String, after error: ClientError) -> ClientError {
         ClientError(.timedOut, "\(what) did not succeed in time; last: \(error.message)", remedy: error.remedy)
     }
@@ -85,7 +85,7 @@ extension ClientError {
 }
 
 extension ErrorCode {
-    /// What helps, for those refusals that people meet.
+    /// Advice for the errors that users commonly see.
     fileprivate var remedy: String {
         switch self {
         case .unknownTopicOrPartition, .unknownTopicID: "'myelin topic list' shows the topics."

@@ -3,7 +3,7 @@
 package import Transport
 package import WireProtocol
 
-/// A cluster as producers and consumers see it: connections and metadata that they share.
+/// A handle to a cluster, holding the connections and metadata that its producers and consumers share.
 ///
 /// ```swift
 /// let client = try MyelinClient(bootstrap: "127.0.0.1:9190")
@@ -13,21 +13,21 @@ package import WireProtocol
 /// await client.close()
 /// ```
 ///
-/// It speaks the framed RPC of the brokers, on their RPC ports; inside, the requests are those of the Kafka protocol, so that
-/// it shares topics, groups and offsets with clients of any other language.
+/// It speaks the framed RPC of the brokers, on their RPC ports; inside, the requests are those of the Kafka protocol,
+/// so that it shares topics, groups and offsets with clients of any other language.
 public struct MyelinClient: Sendable {
     let cluster: Cluster
 
-    /// Connects to nothing yet.
+    /// Creates a client. It connects only when first used.
     ///
     /// - Parameters:
-    ///   - bootstrap: RPC addresses of some brokers, `host:port,host:port`; the port is 9190 where none is given. One that
-    ///     answers is enough.
-    ///   - clientID: Shown in logs and metrics, and what quotas count by.
-    ///   - createsTopics: Whether the first use of a topic may create it, where brokers are set so. A reader that outlives its
-    ///     topic makes it anew.
-    ///   - credentials: What the client proves itself by; nil: nothing, over plaintext.
-    /// - Throws: `.invalidArgument` for a list that is none, and for credentials that cannot be read.
+    ///   - bootstrap: The RPC addresses of some brokers, as `host:port,host:port`. The default port is 9190. One
+    ///     reachable broker is enough.
+    ///   - clientID: Identifies the client in logs, metrics and quotas.
+    ///   - createsTopics: Whether the first use of a topic may create it, if the brokers allow that. If so, a consumer
+    ///     re-creates a topic that is deleted while it reads.
+    ///   - credentials: How the client authenticates; nil means anonymously, over plaintext.
+    /// - Throws: `.invalidArgument` if the bootstrap list is empty or invalid, or the credentials cannot be read.
     public init(
         bootstrap: String, clientID: String = "myelin-client", createsTopics: Bool = true,
         credentials: ClientCredentials? = nil
@@ -37,9 +37,9 @@ public struct MyelinClient: Sendable {
             credentials: credentials?.read() ?? RPCCredentials())
     }
 
-    /// The same for programs that have read their credentials.
+    /// Creates a client from credentials that are already loaded.
     ///
-    /// - Parameter hello: Says what the program is to the cluster; has to agree with its certificate.
+    /// - Parameter hello: Declares the program's role to the cluster. It must agree with the program's certificate.
     package init(
         bootstrap: String, clientID: String = "myelin-client", createsTopics: Bool = true, hello: Hello = .client(),
         credentials: RPCCredentials
@@ -61,8 +61,8 @@ public struct MyelinClient: Sendable {
 
     /// How many partitions a topic has.
     ///
-    /// - Throws: `.refused("UNKNOWN_TOPIC_OR_PARTITION")` when there is no such topic and the cluster does not create topics
-    ///   on first use.
+    /// - Throws: `.refused("UNKNOWN_TOPIC_OR_PARTITION")` when there is no such topic and the cluster does not create
+    ///   topics on first use.
     public func partitionCount(of topic: String) async throws(ClientError) -> Int {
         let cluster = cluster
         return try await retrying("asking for topic \(topic)", until: Deadline(afterMilliseconds: 10_000)) {
@@ -71,6 +71,6 @@ public struct MyelinClient: Sendable {
         }
     }
 
-    /// Closes the connections. Close producers and consumers before.
+    /// Closes the connections. Close producers and consumers first.
     public func close() async { await cluster.close() }
 }

@@ -3,16 +3,16 @@
 public import Primitives
 public import RecordBatch
 
-/// What a producer is given.
+/// A record to be sent by a producer.
 public struct ProducerRecord: Sendable {
     public var topic: String
-    /// nil: the key's hash decides, as in Kafka's clients; without a key the partitions take turns, a batch each.
+    /// If nil, the key's hash decides, as in Kafka's clients. Records without a key change partition with each batch.
     public var partition: PartitionIndex?
     public var key: SharedBytes?
     /// nil deletes the key in a compacted topic.
     public var value: SharedBytes?
     public var headers: [RecordHeader]
-    /// nil: when the record was given to the producer.
+    /// If nil, the time at which the producer accepts the record is used.
     public var timestamp: Timestamp?
 
     public init(
@@ -36,11 +36,12 @@ public struct ProducerRecord: Sendable {
 /// Where a record was stored.
 public struct RecordPosition: Equatable, Sendable {
     public let partition: TopicPartition
-    /// nil when the broker had the record already from an earlier try and does not remember where.
+    /// Nil without acknowledgements, or if the broker had the record from an earlier attempt and no longer knows its
+    /// offset.
     public let offset: Offset?
 }
 
-/// What a consumer gets.
+/// A record returned by a consumer.
 public struct ConsumerRecord: Sendable {
     public let partition: TopicPartition
     public let leaderEpoch: LeaderEpoch
@@ -55,9 +56,9 @@ public struct ConsumerRecord: Sendable {
 }
 
 extension ConsumerRecord {
-    /// The key as UTF-8 text; bytes that are none are replaced.
+    /// The key as UTF-8 text, with invalid bytes replaced.
     public var keyText: String? { key.map(String.init(utf8:)) }
-    /// The value as UTF-8 text; bytes that are none are replaced.
+    /// The value as UTF-8 text, with invalid bytes replaced.
     public var valueText: String? { value.map(String.init(utf8:)) }
 }
 

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How long to wait before the next try: twice as long each time, within bounds, off by up to a fifth so that clients that
-/// failed together do not come back together.
+/// Exponential backoff with an upper bound. A jitter of up to 20% keeps clients that failed together from retrying
+/// together.
 package struct Backoff {
     package static let firstMilliseconds: Int64 = 20
     package static let mostMilliseconds: Int64 = 1_000
     private var attempts = 0
 
-    /// - Parameter chance: uniform in 0..<1.
     package init() {}
 
     package mutating func nextMilliseconds(chance: Double) -> Int64 {
@@ -18,7 +17,7 @@ package struct Backoff {
     }
 }
 
-/// When the client gives something up.
+/// The time at which the client gives up an operation.
 struct Deadline: Sendable {
     private let instant: ContinuousClock.Instant
 
@@ -26,18 +25,18 @@ struct Deadline: Sendable {
 
     var hasPassed: Bool { .now >= instant }
 
-    /// 0 when it has passed.
+    /// 0 once the deadline has passed.
     var remainingMilliseconds: Int64 {
         let left = instant - .now
         return max(0, left.components.seconds * 1000 + left.components.attoseconds / 1_000_000_000_000_000)
     }
 }
 
-/// Tries until `body` succeeds, fails for good, or the deadline passes.
+/// Retries `body` until it succeeds, throws a non-retriable error, or the deadline passes.
 ///
 /// - Parameters:
-///   - isolation: of the caller, so that `body` may touch the caller's state.
-///   - afterFailure: called before each further try.
+///   - isolation: The caller's isolation, so that `body` can access the caller's state.
+///   - afterFailure: Called before each retry.
 func retrying<Value>(
     _ what: String, until deadline: Deadline, isolation: isolated (any Actor)? = #isolation,
     afterFailure: (ClientError) async -> Void = { _ in },

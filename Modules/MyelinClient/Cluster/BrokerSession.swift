@@ -6,16 +6,17 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// The Kafka protocol with one broker, inside a `Clients.session` call: requests leave in order, each has a deadline.
+/// A Kafka protocol session with one broker, inside a `Clients.session` call. Requests are sent in order, each with a
+/// deadline.
 ///
-/// A session that failed stays failed; whoever holds it asks the cluster for a new one.
+/// A failed session never recovers; its user must ask `Cluster` for a new one.
 final class BrokerSession: @unchecked Sendable {
-    // Proof of @unchecked: the `let`s are immutable; the rest is touched on `loop` only, where every public method hops
-    // first and where the call's events come.
+    // Proof of @unchecked: the `let`s are immutable, and everything else is accessed only on `loop`. Every method that
+    // callers use hops there first, and the call's events arrive there.
 
-    /// Largest answer that is believed.
+    /// The largest response that is accepted.
     private static let answerByteCountMax = 128 << 20
-    /// Requests that may be unanswered: as many as the broker takes from one connection.
+    /// The most requests in flight, which is as many as the broker accepts from one connection.
     private static let unansweredCountMax = 256
 
     private typealias Answer = Result<SharedBytes, ClientError>
@@ -35,7 +36,7 @@ final class BrokerSession: @unchecked Sendable {
     private var failure: ClientError?
     private var joiner = FrameJoiner(frameByteCountMax: answerByteCountMax)
     private var waiting: Deque<Waiting> = []
-    /// What waits to leave, and who waits for that.
+    /// The requests waiting to be sent, each with an optional callback for when it has been.
     private var unsent: Deque<(item: Payload, left: ((ClientError?) -> Void)?)> = []
     private var isSending = false
     private var nextCorrelationID: Int32 = 0
@@ -43,15 +44,15 @@ final class BrokerSession: @unchecked Sendable {
     private var features: Set<String> = []
 
     /// - Parameters:
-    ///   - client: Whose connection carries the session, with others.
-    ///   - loop: That of `client`.
+    ///   - client: The RPC client whose connection carries this session, along with others.
+    ///   - loop: The event loop of `client`.
     init(_ client: RPCClient, clientID: String, loop: ShardLoop) {
         self.client = client
         self.clientID = clientID
         self.loop = loop
     }
 
-    /// Asks the broker for what it speaks; everything else is called after it.
+    /// Asks the broker for its API versions and features. Must be called before any other request.
     func open(withinMilliseconds milliseconds: Int64) async throws(ClientError) {
         var request = ApiVersionsRequest()
         request.clientSoftwareName = "myelin-client"
@@ -68,7 +69,7 @@ final class BrokerSession: @unchecked Sendable {
 
     func supports(_ feature: String) async -> Bool { await onLoop { $0.features.contains(feature) } }
 
-    /// Sends a request in the newest version that both ends know, at most `newest`, and waits for the answer.
+    /// Sends a request in the newest version that both sides support, at most `newest`, and waits for the response.
     ///
     /// - Throws: `.timedOut` when the deadline passes, else why the session failed.
     func call<Request: ProtocolRequest>(
@@ -83,7 +84,7 @@ final class BrokerSession: @unchecked Sendable {
             request, version: min(newest, range.upperBound), withinMilliseconds: milliseconds)
     }
 
-    /// Sends a request that is not answered, and returns when it has left: the broker had room for it.
+    /// Sends a request that has no response. Returns once flow control has let it be sent.
     func post<Request: ProtocolRequest>(_ request: Request, newest: Int16) async throws(ClientError) {
         let refusal: ClientError? = await withCheckedContinuation { done in
             loop.execute { [self] in

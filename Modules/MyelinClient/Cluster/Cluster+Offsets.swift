@@ -3,16 +3,16 @@
 internal import KafkaProtocol
 public import Primitives
 
-/// A place in a partition's log that its leader can look up.
+/// A position in a partition's log that the leader can resolve to an offset.
 public enum OffsetPlace: Equatable, Sendable {
     /// The first record that is still stored.
     case earliest
-    /// Behind the last record: the high watermark or, for who reads committed records only, the last stable offset.
+    /// The offset after the last record: the high watermark or, under read_committed, the last stable offset.
     case latest
-    /// The first record that is not older.
+    /// The first record with this timestamp or a later one.
     case at(Timestamp)
 
-    /// As ListOffsets has it (KIP-79).
+    /// The timestamp that stands for this position in ListOffsets (KIP-79).
     fileprivate var timestamp: Int64 {
         switch self {
         case .earliest: -2
@@ -23,14 +23,14 @@ public enum OffsetPlace: Equatable, Sendable {
 }
 
 extension MyelinClient {
-    /// Looks a place up in partitions, each at its leader.
+    /// Resolves a position to an offset in each partition, by asking the leaders.
     ///
     /// - Parameters:
-    ///   - partitions: Of any topics.
-    ///   - place: What is looked up in each.
-    ///   - isolationLevel: What `latest` means.
-    ///   - milliseconds: How long brokers that have just lost a leadership, or are away, are asked again.
-    /// - Returns: An offset for each partition; for a time none where no record is that young.
+    ///   - partitions: The partitions, which may belong to different topics.
+    ///   - place: The position to look up.
+    ///   - isolationLevel: Decides whether `latest` is the high watermark or the last stable offset.
+    ///   - milliseconds: How long to keep retrying while leaders change or are unreachable.
+    /// - Returns: An offset for each partition. For a timestamp, partitions without such a record are omitted.
     public func offsets(
         of partitions: [TopicPartition], at place: OffsetPlace, isolationLevel: IsolationLevel = .readUncommitted,
         withinMilliseconds milliseconds: Int64 = 30_000

@@ -9,20 +9,21 @@ internal import WireProtocol
 /// A topic as the brokers last described it.
 struct TopicView: Sendable {
     struct Partition: Sendable {
-        /// `.none` while nobody leads.
+        /// `.none` while the partition has no leader.
         let leader: NodeID
         let leaderEpoch: LeaderEpoch
     }
 
-    /// By index.
+    /// Ordered by partition index.
     let partitions: [Partition]
 }
 
-/// Keeps apart what must not wait for each other: a session answers in the order of the requests, so a long poll or a join
-/// holds up whatever comes behind it. All sessions with one broker share a connection.
+/// Separates requests that must not wait for each other. A session responds in request order, so a long poll or a join
+/// blocks everything after it; each lane therefore gets its own session. All sessions with a broker share one
+/// connection.
 struct Lane: Hashable, Sendable {
     fileprivate let number: Int
-    /// Metadata and other short questions.
+    /// The lane for metadata and other short requests.
     static let control = Lane(number: 0)
 }
 
@@ -30,7 +31,7 @@ struct Lane: Hashable, Sendable {
 actor Cluster {
     private static let openMilliseconds: Int64 = 10_000
     private static let requestMilliseconds: Int64 = 10_000
-    /// Newest version that the client writes.
+    /// The newest Metadata version that the client sends.
     private static let metadataVersion: Int16 = 9
 
     private struct SessionKey: Hashable {
@@ -73,16 +74,16 @@ actor Cluster {
 
     // MARK: Sessions
 
-    /// A lane that nobody else uses.
+    /// Returns a new lane for the caller's exclusive use.
     nonisolated func makeLane() -> Lane { Lane(number: laneCount.wrappingAdd(1, ordering: .relaxed).oldValue) }
 
     func close(_ lane: Lane) async { await close(sessions.keys.filter { $0.lane == lane }) }
 
-    /// Waits until the brokers have taken all that was posted on a lane: answers come in the order of requests.
+    /// Waits until the brokers have processed everything posted on a lane, by sending one more request and awaiting it.
     func settle(_ lane: Lane, withinMilliseconds milliseconds: Int64) async {
         for (key, task) in sessions where key.lane == lane {
             if case .success(let session) = await task.value {
-                // Nobody asks what became of requests without an answer.
+                // Errors are ignored, because posted requests have no outcome to report.
                 try? await session.open(withinMilliseconds: milliseconds)
             }
         }
@@ -94,7 +95,7 @@ actor Cluster {
         }
     }
 
-    /// A session that works, opened where there is none.
+    /// Returns a usable session, opening one if necessary.
     func session(at address: NetworkAddress, _ lane: Lane) async throws(ClientError) -> BrokerSession {
         let key = SessionKey(address: address, lane: lane)
         if let known = sessions[key], case .success(let session) = await known.value, await session.isUsable {
@@ -124,7 +125,7 @@ actor Cluster {
         return try await session(at: address, lane)
     }
 
-    /// A session with whichever broker can be reached: those of the bootstrap list and those that were learned take turns.
+    /// A session with any reachable broker. Tries the bootstrap addresses and the discovered brokers in turn.
     func anySession(_ lane: Lane = .control) async throws(ClientError) -> BrokerSession {
         let known = bootstrap + brokers.keys.sorted().compactMap { brokers[$0] }.filter { !bootstrap.contains($0) }
         var last = ClientError(.invalidArgument, "the bootstrap list is empty")
@@ -142,7 +143,7 @@ actor Cluster {
 
     // MARK: Metadata
 
-    /// The topic, asked for when it is not known yet.
+    /// The topic's metadata, fetched if it is not cached.
     func topic(_ name: String) async throws(ClientError) -> TopicView {
         if let known = topics[name] { return known }
         try await refresh([name])
@@ -152,12 +153,11 @@ actor Cluster {
         return known
     }
 
-    /// A session with the leader.
     func leader(of partition: TopicPartition, _ lane: Lane) async throws(ClientError) -> BrokerSession {
         try await session(with: someLeader(of: partition), lane)
     }
 
-    /// The broker that leads.
+    /// The partition's leader. Throws LEADER_NOT_AVAILABLE if there is none.
     func someLeader(of partition: TopicPartition) async throws(ClientError) -> NodeID {
         let leader = try await leaderID(of: partition)
         guard leader != .none else {
@@ -166,7 +166,7 @@ actor Cluster {
         return leader
     }
 
-    /// The broker that leads, as last heard; `.none` while nobody does.
+    /// The partition's last known leader; `.none` if it has none.
     func leaderID(of partition: TopicPartition) async throws(ClientError) -> NodeID {
         let partitions = try await topic(partition.topic).partitions
         let index = Int(partition.partition.rawValue)
@@ -176,7 +176,7 @@ actor Cluster {
         return partitions[index].leader
     }
 
-    /// Forgets what is known of a topic, so that the next use asks.
+    /// Drops a topic's cached metadata, so that the next use fetches it again.
     func forget(_ topic: String) { topics[topic] = nil }
 
     private func refresh(_ names: [String]) async throws(ClientError) {
@@ -194,7 +194,7 @@ actor Cluster {
         }
         for topic in response.topics {
             guard let name = topic.name else { continue }
-            // A partition without a leader is an error of its own, told when it is used.
+            // A missing leader is a partition-level error, which is reported when the partition is used.
             guard topic.errorCode == 0 else { throw ClientError(code: topic.errorCode, "topic \(name)") }
             let ordered = topic.partitions.sorted { $0.partitionIndex < $1.partitionIndex }
             topics[name] = TopicView(
@@ -206,7 +206,7 @@ actor Cluster {
 
     // MARK: Coordinators
 
-    /// What a coordinator is for.
+    /// The group or transactional id whose coordinator is wanted.
     enum Coordinated: CustomStringConvertible {
         case group(String)
         case transactions(of: String)
@@ -226,7 +226,7 @@ actor Cluster {
         }
     }
 
-    /// A session with the coordinator.
+    /// Finds the coordinator and returns a session with it.
     func coordinator(of subject: Coordinated, _ lane: Lane) async throws(ClientError) -> BrokerSession {
         var request = FindCoordinatorRequest()
         request.coordinatorKeys = [subject.key.id]

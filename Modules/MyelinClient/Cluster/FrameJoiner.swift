@@ -2,19 +2,19 @@
 
 package import Primitives
 
-/// Cuts a stream of bytes that comes in pieces into frames, each behind its size as four bytes, big-endian.
+/// Reassembles frames from a byte stream. Each frame is preceded by its size as four big-endian bytes.
 ///
 /// A frame that lies in one piece is a slice of it; only one that spans pieces is copied.
 package struct FrameJoiner {
-    /// Largest frame that is believed.
+    /// The largest frame that is accepted.
     package let frameByteCountMax: Int
     private var queue = ByteQueue()
 
     package init(frameByteCountMax: Int) { self.frameByteCountMax = frameByteCountMax }
 
-    /// Takes the next piece and hands out each frame that is complete with it.
+    /// Appends a piece of the stream and calls `frame` for each frame that it completes.
     ///
-    /// - Throws: `.invalidValue` for a size that is negative or above the limit; the stream is of no use then.
+    /// - Throws: `.invalidValue` for a size that is negative or above the limit. The stream is then unusable.
     package mutating func append(_ piece: SharedBytes, _ frame: (SharedBytes) -> Void) throws(DecodeError) {
         queue.append(piece)
         while queue.count >= 4 {

@@ -5,7 +5,7 @@ internal import KafkaProtocol
 public import Primitives
 internal import RecordBatch
 
-/// Reads records, of partitions that it is given or as a member of a group.
+/// Reads records, either from assigned partitions or as a member of a group.
 ///
 /// ```swift
 /// let consumer = Consumer(client, group: "billing")
@@ -13,22 +13,23 @@ internal import RecordBatch
 /// for try await record in consumer.records { print(record.offset, record.value ?? .empty) }
 /// ```
 ///
-/// Records are handed out at least once: what an earlier `poll` gave counts as worked on when `poll` is called again, and is
-/// then committed every `commitMilliseconds`. At most one answer of each broker is in memory: who does not ask is not sent.
+/// Delivery is at least once: the records from one `poll` count as processed when `poll` is called again, and are then
+/// committed every `commitMilliseconds`. The consumer fetches only as it is polled, and holds at most one response per
+/// broker in memory.
 public actor Consumer {
-    /// What is known of a partition that is read.
+    /// The read state of one assigned partition.
     private struct Place {
-        /// nil until it was looked up.
+        /// The next offset to fetch; nil until it has been looked up.
         var next: Offset?
-        /// Nothing is handed out from here on; nil: there is no end.
+        /// The offset at which reading stops, exclusive; nil if there is no end.
         var end: Offset?
-        /// When it is said that the partition cannot be read; nil while it can.
+        /// When to report that the partition cannot be read; nil while fetches succeed.
         var deadline: Deadline?
-        /// Who is asked in the leader's place, as the leader said (KIP-392), and until when.
+        /// The preferred read replica that the leader named (KIP-392), and until when it is used.
         var replica: (node: NodeID, until: Deadline)?
-        /// A fetch is under way or has left something that was not handed out.
+        /// Whether a fetch is in flight, or its records have not been returned yet.
         var isBusy = false
-        /// What the group has committed is not in the log any more.
+        /// Whether the group's committed offset is out of range and must be ignored.
         var ignoresCommitted = false
 
         var isAtEnd: Bool { if let next, let end { next >= end } else { false } }
@@ -36,27 +37,27 @@ public actor Consumer {
 
     /// How long a replica is read before the leader is asked again which one is best.
     private static let replicaMilliseconds: Int64 = 300_000
-    /// How long leaders are asked for records themselves after a replica that one named did not serve.
+    /// How long to fetch only from leaders after a preferred replica has failed.
     private static let rackRestMilliseconds: Int64 = 30_000
 
     private let cluster: Cluster
     private let settings: ConsumerSettings
-    /// Where `fetch` asks; a group has a lane of its own.
+    /// The lane for fetches. Group requests use a separate one.
     private let lane: Lane
     /// nil without a group.
     private var membership: Membership?
     private var places: [TopicPartition: Place] = [:]
-    /// Until then leaders are to answer themselves, since a replica that one named could not.
+    /// Until this time the rack is left out of fetches, because a preferred replica has failed.
     private var rackRests: Deadline?
-    /// Brokers with a fetch under way. Each answers one after the other, so a second would wait for the first.
+    /// The brokers with a fetch in flight. A session responds in order, so a second fetch would wait for the first.
     private var busyBrokers: Set<NodeID> = []
-    /// Raised with each new assignment: answers to fetches of an earlier one are dropped.
+    /// Incremented with each assignment, so that responses to fetches for an earlier one are dropped.
     private var assignmentNumber = 0
     private var arrived: Deque<Result<FetchedRun, ClientError>> = []
     private var arrivalWaiter: CheckedContinuation<Void, Never>?
     private var mustJoin = false
     private var heartbeats: Task<Void, Never>?
-    /// What was handed out and not committed.
+    /// The offsets of records that were returned to the caller but not yet committed.
     private var uncommitted: [TopicPartition: Offset] = [:]
     private var commitDeadline: Deadline?
     private var pollDeadline: Deadline
@@ -64,9 +65,9 @@ public actor Consumer {
     private var isClosed = false
 
     /// - Parameters:
-    ///   - client: Whose connections it shares.
-    ///   - group: Whose member `subscribe` makes it, and where `commit` commits; nil for neither.
-    ///   - settings: Kept for as long as it lives.
+    ///   - client: The client whose connections the consumer shares.
+    ///   - group: The group that `subscribe` joins and `commit` commits to; nil if neither is used.
+    ///   - settings: Fixed for the consumer's lifetime.
     public init(_ client: MyelinClient, group: String? = nil, settings: ConsumerSettings = ConsumerSettings()) {
         cluster = client.cluster
         self.settings = settings
@@ -77,19 +78,19 @@ public actor Consumer {
 
     // MARK: What to read
 
-    /// Reads these partitions, each from its offset; nil begins at the committed offset, or where `offsetReset` says.
+    /// Assigns partitions with their start offsets. For nil, the committed offset is used, or else `offsetReset`.
     ///
     /// - Parameters:
-    ///   - partitions: Instead of all that it read before.
-    ///   - ends: Where to stop, exclusive; a partition without an end is read for ever. `MyelinClient.offsets` tells where
-    ///     partitions end now.
+    ///   - partitions: Replaces the previous assignment.
+    ///   - ends: Where to stop, exclusive. A partition without an end is read forever. `MyelinClient.offsets` returns
+    ///     the current end offsets.
     public func assign(_ partitions: [TopicPartition: Offset?], upTo ends: [TopicPartition: Offset] = [:]) {
         var places: [TopicPartition: Place] = [:]
         for (partition, next) in partitions { places[partition] = Place(next: next, end: ends[partition]) }
         takeAssignment(places)
     }
 
-    /// Whether every partition that is read has come to its end; `poll` then has nothing more.
+    /// Whether every assigned partition has been read to its end, so that `poll` returns nothing more.
     public var hasReachedEnd: Bool { !places.isEmpty && places.values.allSatisfy(\.isAtEnd) }
 
     /// Shares the partitions of these topics with the other members of the group, from the next `poll` on.
@@ -101,14 +102,14 @@ public actor Consumer {
         mustJoin = true
     }
 
-    /// The partitions that are read now, ascending.
+    /// The currently assigned partitions, sorted.
     public var assignment: [TopicPartition] { places.keys.sorted() }
 
-    /// Where the next record of `partition` is looked for, with all records before it handed out; nil until that is known, and for a
-    /// partition that is not read.
+    /// The next offset to read in `partition`; all records before it have been returned. Nil until the offset is known,
+    /// and for a partition that is not assigned.
     ///
-    /// It passes what has no records to hand out, such as the ends of transactions: after reading everything it is where
-    /// `MyelinClient.offsets` says that the partition ends for readers of this isolation level.
+    /// The position also advances past offsets without records, such as transaction markers. After everything is read,
+    /// it equals the end that `MyelinClient.offsets` reports for this isolation level.
     public func position(of partition: TopicPartition) -> Offset? { places[partition]?.next }
 
     private func takeAssignment(_ places: [TopicPartition: Place]) {
@@ -120,13 +121,15 @@ public actor Consumer {
 
     // MARK: Reading
 
-    /// Records as they come; ends when every partition has come to its end, the task is cancelled or the consumer closed.
+    /// The records as an asynchronous sequence. It ends when every partition has reached its end, the task is
+    /// cancelled, or the consumer is closed.
     public nonisolated var records: ConsumerRecords { ConsumerRecords(consumer: self) }
 
-    /// Waits for records; an empty list when `fetchWaitMilliseconds` passed without any.
+    /// Waits for records. Returns an empty list if none arrive within `fetchWaitMilliseconds`.
     ///
-    /// - Throws: what cannot be helped by trying again until `requestMilliseconds`; `.damaged` for a batch that cannot be read,
-    ///   until `assign` goes on behind it. A member of a group waits for a partition without a leader.
+    /// - Throws: An error that retrying for `requestMilliseconds` did not resolve, or `.damaged` for an unreadable
+    ///   batch, until `assign` skips past it. A group member keeps waiting for a partition without a leader instead of
+    ///   throwing.
     public func poll() async throws(ClientError) -> [ConsumerRecord] {
         guard !isClosing else { throw .closed }
         pollDeadline = Deadline(afterMilliseconds: Int64(settings.pollMillisecondsMax))
@@ -143,7 +146,7 @@ public actor Consumer {
         let (records, next) = try run.records(upTo: places[run.partition]?.end)
         places[run.partition]?.next = next
         if !records.isEmpty { uncommitted[run.partition] = next }
-        // The next answer travels while the caller works on this one.
+        // Prefetch, so that the next response arrives while the caller processes these records.
         startFetches()
         return records
     }
@@ -163,10 +166,10 @@ public actor Consumer {
         arrivalWaiter = nil
     }
 
-    /// Asks each leader for those of its partitions of which nothing is here or under way.
+    /// Starts fetches for the partitions that have no records buffered and no fetch in flight.
     ///
-    /// Once all that is here was handed out, so that one request asks for all partitions of a leader: a second one would wait
-    /// as long as the first finds nothing.
+    /// It waits until all buffered records have been returned, so that one request covers all of a leader's partitions.
+    /// A second request would be stuck behind the first one's long poll.
     private func startFetches() {
         guard arrived.isEmpty, !isClosing else { return }
         let idle = places.filter { !$0.value.isBusy && !$0.value.isAtEnd && $0.value.next != nil }.keys.sorted()
@@ -176,7 +179,7 @@ public actor Consumer {
         Task { await fetch(idle, number) }
     }
 
-    /// An answer without records leaves who waits for some with nobody asked.
+    /// Fetches again after an empty response, because a waiting `poll` would otherwise have no fetch in flight.
     private func askAgain() { if arrivalWaiter != nil { startFetches() } }
 
     private func fetch(_ partitions: [TopicPartition], _ number: Int) async {
@@ -209,13 +212,13 @@ public actor Consumer {
     private func ask(_ broker: NodeID, for partitions: [TopicPartition], _ number: Int) async {
         let refused = await fetch(partitions, from: broker, number)
         busyBrokers.remove(broker)
-        // Its session may have been opened after those of the lane were closed.
+        // This fetch may have opened its session after `close` had closed the lane.
         guard !isClosing else { return await cluster.close(lane) }
         askAgain()
         if let refused { await postpone(refused, number) }
     }
 
-    /// Partitions to be asked for a little later, and why.
+    /// Partitions to retry after a short delay, and the error that they got.
     private typealias Refused = (partitions: [TopicPartition], error: ClientError)
 
     private func fetch(_ partitions: [TopicPartition], from broker: NodeID, _ number: Int) async -> Refused? {
@@ -242,7 +245,7 @@ public actor Consumer {
     private func fetchRequest(_ asked: [TopicPartition: Offset]) -> FetchRequest {
         var request = FetchRequest()
         request.maxWaitMs = settings.fetchWaitMilliseconds
-        // With none a broker answers at once, and would be asked again at once.
+        // With a minimum of 0 the broker would respond at once, and the consumer would poll in a busy loop.
         request.minBytes = max(1, settings.fetchByteCountMin)
         request.maxBytes = settings.fetchByteCountMax
         request.isolationLevel = settings.isolationLevel.rawValue
@@ -277,7 +280,7 @@ public actor Consumer {
         return refused
     }
 
-    /// - Returns: an error that may pass.
+    /// - Returns: A retriable error, if the partition had one.
     private func handleFetched(
         _ answer: FetchResponse.PartitionData, of partition: TopicPartition, from offset: Offset, _ number: Int
     ) -> ClientError? {
@@ -303,7 +306,7 @@ public actor Consumer {
             places[partition]?.isBusy = false
         case .offsetOutOfRange where settings.offsetReset != .none:
             places[partition] = Place(end: places[partition]?.end, ignoresCommitted: true)
-            // The next poll finds out where to go on.
+            // The next poll looks up the new starting offset.
             wake()
         default:
             let error = ClientError(code: answer.errorCode, "\(partition)")
@@ -326,7 +329,7 @@ public actor Consumer {
         wake()
     }
 
-    /// Lets partitions be asked for again, elsewhere if need be, a little later.
+    /// Refreshes the metadata of refused partitions and lets them be fetched again after a short delay.
     private func postpone(_ refused: Refused, _ number: Int) async {
         for topic in Set(refused.partitions.map(\.topic)) { await cluster.forget(topic) }
         try? await Task.sleep(for: .milliseconds(100))
@@ -374,7 +377,7 @@ public actor Consumer {
 
     // MARK: The group
 
-    /// Commits what was handed out by earlier calls of `poll`, now.
+    /// Commits the offsets of all records that `poll` has returned.
     ///
     /// - Precondition: the consumer has a group.
     public func commit() async throws(ClientError) {
@@ -391,7 +394,7 @@ public actor Consumer {
         commitDeadline = settings.commitMilliseconds.map { Deadline(afterMilliseconds: $0) }
     }
 
-    /// The member, and what was handed out and is not committed, for the transaction that commits it.
+    /// The membership and the uncommitted offsets, for a transaction to commit.
     func standing() throws(ClientError) -> (member: Membership, offsets: [TopicPartition: Offset]) {
         guard let member = membership else {
             throw ClientError(.invalidArgument, "a consumer without a group has no offsets to commit")
@@ -404,10 +407,10 @@ public actor Consumer {
         return (member, uncommitted)
     }
 
-    /// A transaction has committed what was handed out.
+    /// Records that a transaction has committed the offsets.
     func committed() { uncommitted = [:] }
 
-    /// A transaction was aborted: reads again from what was committed before.
+    /// Goes back to the committed offsets after a transaction was aborted.
     func rewind() { takeAssignment(places.mapValues { Place(end: $0.end) }) }
 
     private func commitIfDue() async throws(ClientError) {
@@ -419,7 +422,7 @@ public actor Consumer {
         do throws(ClientError) {
             try await commit()
         } catch {
-            // The group has moved on: the records go to another member, and the next join tells which are ours.
+            // The group has rebalanced. These records may go to another member; the next join gives the new assignment.
             guard error.endsMembership else { throw error }
             mustJoin = mustJoin || membership?.topics.isEmpty == false
         }
@@ -453,7 +456,7 @@ public actor Consumer {
         }
     }
 
-    /// Beats until the group says to join again; lets go of the consumer between beats.
+    /// Sends heartbeats until the member must rejoin. It holds the consumer weakly between heartbeats.
     private static func beat(for consumer: Consumer?, every milliseconds: Int64) async {
         weak let consumer = consumer
         while !Task.isCancelled {
@@ -462,11 +465,11 @@ public actor Consumer {
         }
     }
 
-    /// Whether the next beat is due: the member is still one.
+    /// Sends one heartbeat and returns whether the consumer is still a member.
     private func beatOnce() async -> Bool {
         guard let member = membership, !mustJoin, !isClosed else { return false }
         guard !pollDeadline.hasPassed else {
-            // Whoever works longer than agreed lets others have its partitions.
+            // The caller has exceeded `pollMillisecondsMax`, so leave the group and free its partitions.
             mustJoin = true
             try? await member.leave(through: cluster)
             membership?.forget()
@@ -484,7 +487,7 @@ public actor Consumer {
         }
     }
 
-    /// Commits what was handed out, leaves the group and takes no more calls.
+    /// Commits the returned records unless `commitMilliseconds` is nil, leaves the group, and rejects further polls.
     public func close() async throws(ClientError) {
         guard !isClosed else { return }
         isClosing = true
@@ -502,7 +505,7 @@ public actor Consumer {
 }
 
 extension ClientError {
-    /// Whether the group has gone on without this member, which must join again.
+    /// Whether the group has rebalanced without this member, which must then rejoin.
     fileprivate var endsMembership: Bool {
         switch reason {
         case .refused("REBALANCE_IN_PROGRESS"), .refused("ILLEGAL_GENERATION"), .refused("UNKNOWN_MEMBER_ID"): true
@@ -519,7 +522,8 @@ public struct ConsumerRecords: AsyncSequence, Sendable {
         fileprivate let consumer: Consumer
         fileprivate var batch: ArraySlice<ConsumerRecord> = []
 
-        /// - Throws: as `Consumer.poll`. nil at the end, once the task is cancelled, or the consumer closed.
+        /// Returns nil at the end, or once the task is cancelled or the consumer is closed.
+        /// - Throws: The errors of `Consumer.poll`.
         public mutating func next() async throws(ClientError) -> ConsumerRecord? {
             while batch.isEmpty {
                 guard !Task.isCancelled else { return nil }

@@ -4,10 +4,10 @@ package import KafkaProtocol
 package import Primitives
 package import RecordBatch
 
-/// What a fetch found in one partition, decoded when it is handed out.
+/// The fetched bytes of one partition, which are decoded only when `poll` returns them.
 package struct FetchedRun: Sendable {
     let partition: TopicPartition
-    /// Records before it were asked for earlier: a broker answers with whole batches.
+    /// Records before this offset are skipped. They can be present because a broker returns whole batches.
     let fetchOffset: Offset
     let bytes: SharedBytes
     let aborted: [FetchResponse.AbortedTransaction]
@@ -22,13 +22,15 @@ package struct FetchedRun: Sendable {
         self.aborted = aborted
     }
 
-    /// More than a stranger's batch may have: it was the broker that let these in.
+    /// Higher than the limit for untrusted batches, because the broker has already accepted these.
     private static let decompressionLimits = DecompressionLimits(outputBytesMax: 1 << 30)
 
-    /// The records to hand out, those below `end`, and where to go on.
+    /// The records below `end`, and the offset at which to continue.
     ///
-    /// Control records and those of aborted transactions are left out; an incomplete batch at the end is for the next fetch.
-    /// - Throws: `.damaged` for a batch that cannot be read. What stands before it is handed out first.
+    /// Control records and those of aborted transactions are left out; an incomplete batch at the end is for the next
+    /// fetch.
+    /// - Throws: `.damaged` for a batch that cannot be read. Any records before it are returned first, without an
+    ///   error.
     package func records(upTo end: Offset?) throws(ClientError) -> (records: [ConsumerRecord], nextOffset: Offset) {
         var filter = AbortFilter(aborted)
         var found: [ConsumerRecord] = []
@@ -65,7 +67,7 @@ package struct FetchedRun: Sendable {
         return found
     }
 
-    /// The next batch; nil at the end, and for one that was cut off by the size of the answer.
+    /// The next batch; nil at the end, or if the response's size limit cut the batch short.
     private func nextBatch(_ batches: inout Batches, at offset: Offset) throws(ClientError) -> Batch? {
         do throws(BatchesError) {
             return try batches.next()
@@ -76,10 +78,10 @@ package struct FetchedRun: Sendable {
     }
 }
 
-/// Leaves out what belongs to aborted transactions (KIP-98): a list of (producer, first offset) comes with the records, and
-/// each of them ends with the producer's next abort marker.
+/// Filters out the records of aborted transactions (KIP-98). The fetch response lists each by producer and first
+/// offset, and each ends with that producer's next marker.
 package struct AbortFilter {
-    /// Ascending by first offset, those that have not begun.
+    /// The aborted transactions that have not begun yet, sorted by first offset.
     private var waiting: ArraySlice<FetchResponse.AbortedTransaction>
     private var aborting: Set<Int64> = []
 
@@ -87,7 +89,7 @@ package struct AbortFilter {
         waiting = aborted.sorted { $0.firstOffset < $1.firstOffset }[...]
     }
 
-    /// Whether the records of the next batch are to be handed out. Ask for each batch once, in order.
+    /// Whether the batch's records are visible to the consumer. Call it once for each batch, in order.
     package mutating func takes(_ batch: Batch) -> Bool {
         while let first = waiting.first, first.firstOffset <= batch.header.lastOffset.rawValue {
             aborting.insert(first.producerID)

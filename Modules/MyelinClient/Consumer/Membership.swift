@@ -6,7 +6,7 @@ internal import RecordBatch
 
 /// One member's side of the classic group protocol: join, sync, heartbeat, leave, committed offsets.
 ///
-/// A value: what it learns from an answer it keeps, and whoever owns it decides when to ask again.
+/// This value only holds the member's state. Its owner decides when to send requests and when to retry.
 struct Membership {
     let group: String
     let settings: ConsumerSettings
@@ -21,7 +21,7 @@ struct Membership {
         self.lane = lane
     }
 
-    /// What one round of joining came to.
+    /// The result of one join and sync.
     struct Joined: Sendable {
         let memberID: String
         let generation: Int32
@@ -33,7 +33,7 @@ struct Membership {
         generation = joined.generation
     }
 
-    /// The broker knows this member no more: the next join is a new one.
+    /// Resets a member that the coordinator no longer knows, so that it joins as a new one.
     mutating func forget() {
         memberID = ""
         generation = -1
@@ -41,12 +41,12 @@ struct Membership {
 
     // MARK: Joining
 
-    /// Joins and waits for the assignment. Other members may take as long as `pollMillisecondsMax` to come back.
+    /// Joins and waits for the assignment. Other members may take up to `pollMillisecondsMax` to rejoin.
     func join(through cluster: Cluster) async throws(ClientError) -> Joined {
         let timeout = Int64(settings.pollMillisecondsMax) + 5_000
         var response = try await cluster.coordinator(of: .group(group), lane).call(
             joinRequest(as: memberID), newest: 7, withinMilliseconds: timeout)
-        // The broker names a new member first and lets it in when it comes with the name (KIP-394).
+        // The coordinator first assigns a member id, and admits the member when it joins again with that id (KIP-394).
         if ErrorCode(rawValue: response.errorCode) == .memberIDRequired {
             response = try await cluster.coordinator(of: .group(group), lane).call(
                 joinRequest(as: response.memberID), newest: 7, withinMilliseconds: timeout)
@@ -99,7 +99,7 @@ struct Membership {
         var counts: [String: Int] = [:]
         for topic in Set(wanted.values.joined()).sorted() {
             await cluster.forget(topic)
-            // A topic that is not there yet is assigned to nobody.
+            // A topic that does not exist yet is left unassigned.
             counts[topic] = try? await cluster.topic(topic).partitions.count
         }
         return RangeAssignor.assign(wanted, partitionCounts: counts).sorted { $0.key < $1.key }.map {
@@ -131,7 +131,7 @@ struct Membership {
 
     // MARK: Staying, committing, leaving
 
-    /// Tells the coordinator that this member lives.
+    /// Tells the coordinator that this member is alive.
     ///
     /// - Throws: `.refused("REBALANCE_IN_PROGRESS")` and others after which it must join again.
     func heartbeat(through cluster: Cluster) async throws(ClientError) {
@@ -169,9 +169,10 @@ struct Membership {
         }
     }
 
-    /// Makes offsets part of a transaction, unless this member is not one of the group's present generation (KIP-447).
+    /// Adds offsets to a transaction. The coordinator rejects them unless this member is in the current generation
+    /// (KIP-447).
     ///
-    /// Version 5 adds the group to the transaction by itself (KIP-890).
+    /// Version 5 adds the group to the transaction implicitly (KIP-890).
     func commit(
         _ offsets: [TopicPartition: Offset], in transactionalID: String, of producer: BatchProducer,
         through cluster: Cluster
@@ -203,7 +204,7 @@ struct Membership {
         }
     }
 
-    /// As requests name them: topics and the partitions of each, ascending.
+    /// Groups offsets by topic, as requests need them, with topics and partitions sorted.
     private static func byTopic(
         _ offsets: [TopicPartition: Offset]
     ) -> [(topic: String, offsets: [(PartitionIndex, Offset)])] {
@@ -223,7 +224,7 @@ struct Membership {
         guard !partitions.isEmpty else { return [:] }
         var request = OffsetFetchRequest()
         request.groupID = group
-        // An offset that a transaction is about to commit is waited for (KIP-447).
+        // Wait for offsets that an open transaction is about to commit (KIP-447).
         request.requireStable = true
         request.topics = Dictionary(grouping: partitions, by: \.topic).sorted { $0.key < $1.key }.map { topic, group in
             var entry = OffsetFetchRequest.OffsetFetchRequestTopic()

@@ -2,14 +2,14 @@
 
 package import Primitives
 
-/// Shares the partitions of each topic among the members that want it, in runs of neighbours, as Kafka's assignor of the
-/// name `range` does, so that members of any client library can be in one group.
+/// Divides each topic's partitions into contiguous ranges among its subscribers. It matches Kafka's `range` assignor,
+/// so that members using any client library can share a group.
 package enum RangeAssignor {
     package static let name = "range"
 
     /// - Parameters:
-    ///   - wanted: topics by member.
-    ///   - partitionCounts: by topic; a topic that is not in it is not assigned.
+    ///   - wanted: The subscribed topics of each member.
+    ///   - partitionCounts: The partition count of each topic. Topics missing here are not assigned.
     /// - Returns: a list for each member, ascending.
     package static func assign(
         _ wanted: [String: [String]], partitionCounts: [String: Int]

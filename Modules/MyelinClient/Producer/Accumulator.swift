@@ -6,8 +6,8 @@ package import RecordBatch
 
 /// Records that wait to be sent, in batches, by partition.
 ///
-/// A batch grows while an earlier one of its partition is under way: a lone record leaves at once, a flood leaves in
-/// full batches, and nobody has to choose a time to linger.
+/// A batch grows while the previous batch of its partition is in flight. A single record is thus sent at once and heavy
+/// traffic is sent in full batches, without a linger setting.
 package struct Accumulator<Receipt> {
     package struct OpenBatch {
         package var builder: BatchBuilder
@@ -19,9 +19,9 @@ package struct Accumulator<Receipt> {
     package let codec: Codec
     package let isTransactional: Bool
     private var queues: [TopicPartition: Deque<OpenBatch>] = [:]
-    /// Of topics that have refused a batch for its size.
+    /// The reduced batch size of each topic that has rejected a batch as too large.
     private var smallerByteCountMax: [String: Int] = [:]
-    /// Of all batches here, before compression.
+    /// The total uncompressed size of all batches not yet released.
     package private(set) var byteCount = 0
 
     package init(batchByteCountMax: Int, codec: Codec, isTransactional: Bool = false) {
@@ -56,7 +56,7 @@ package struct Accumulator<Receipt> {
         return (receipt, 0)
     }
 
-    /// Whether a batch waits that the record would join.
+    /// Whether the record would fit into a batch that is already waiting.
     package func hasRoom(for record: Record, in partition: TopicPartition) -> Bool {
         queues[partition]?.last.map { hasRoom(for: record, in: $0) } ?? false
     }
@@ -68,7 +68,8 @@ package struct Accumulator<Receipt> {
     /// How large a batch of a topic may become, before compression.
     package func byteCountMax(of topic: String) -> Int { smallerByteCountMax[topic] ?? batchByteCountMax }
 
-    /// A topic has refused a batch of this size: the next ones are half as large, for as long as the producer lives.
+    /// Halves a topic's batch size after it rejected a batch of `byteCount` bytes. This lasts for the producer's
+    /// lifetime.
     package mutating func shrinkBatches(of topic: String, below byteCount: Int) {
         smallerByteCountMax[topic] = min(byteCountMax(of: topic), byteCount / 2)
     }
@@ -81,7 +82,7 @@ package struct Accumulator<Receipt> {
         return first
     }
 
-    /// A batch that was taken has left memory.
+    /// Stops counting a taken batch in `byteCount`.
     package mutating func release(_ batch: OpenBatch) { byteCount -= batch.builder.uncompressedByteCount }
 }
 
@@ -92,7 +93,7 @@ extension BatchBuilder {
 }
 
 extension Record {
-    /// Bound of its size in a batch before compression: contents, and the longest varints around them.
+    /// An upper bound on the record's uncompressed size in a batch: its contents plus the longest possible varints.
     var byteCountMax: Int {
         let fields = (key?.count ?? 0) + (value?.count ?? 0)
         return headers.reduce(fields + 35) { $0 + $1.key.count + ($1.value?.count ?? 0) + 10 }

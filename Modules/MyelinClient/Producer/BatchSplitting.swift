@@ -3,9 +3,10 @@
 package import RecordBatch
 
 extension BatchBuilder {
-    /// The same records in batches that are not larger than `byteCountMax`, before compression, unless a single record is.
+    /// Splits the records into batches of at most `byteCountMax` uncompressed bytes. A larger record gets its own
+    /// batch.
     ///
-    /// They keep their sequence numbers: if a try of the whole batch was stored after all, its parts are refused.
+    /// The records keep their sequence numbers, so the parts are rejected if the whole batch was stored after all.
     package func split(below byteCountMax: Int) -> [BatchBuilder] {
         var parts: [BatchBuilder] = []
         var producer = producer
@@ -24,7 +25,8 @@ extension BatchBuilder {
 }
 
 extension BatchProducer {
-    /// With the sequence number that comes after `recordCount` records. Sequence numbers are 31 bits and go round (KIP-98).
+    /// This producer with its sequence advanced by `recordCount`. Sequence numbers have 31 bits and wrap around
+    /// (KIP-98).
     func advanced(by recordCount: Int32) -> BatchProducer {
         guard baseSequence >= 0 else { return self }
         return BatchProducer(id: id, epoch: epoch, baseSequence: (baseSequence &+ recordCount) & Int32.max)

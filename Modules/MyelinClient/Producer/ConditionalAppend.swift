@@ -5,16 +5,17 @@ public import Primitives
 internal import RecordBatch
 
 extension Producer {
-    /// Stores the records as one batch if the partition ends at `end`, all or none.
+    /// Atomically stores the records as one batch, if the partition ends at `end`.
     ///
-    /// Programs that decide on what they have read can so write without locks: of all that have read up to `end` one succeeds, and the
-    /// others read on and decide anew.
+    /// This lets programs act on what they have read without locks. Of all writers that have read up to `end`, one
+    /// succeeds; the others read further and decide again.
     ///
-    /// All in-sync replicas acknowledge, whatever the settings say. Records that `send` has accepted are not waited for.
+    /// The append always uses acks=all, whatever the settings say. It does not wait for records accepted by `send`.
     /// - Returns: Offset of the first record, which is `end`.
-    /// - Throws: `.refused("END_OFFSET_CHANGED")` where the partition ends elsewhere: at `endOffset` of the error, up to which it can be
-    ///   read. `.refused("MESSAGE_TOO_LARGE")` for records that do not fit one batch of the topic. After `.timedOut` and `.closed` the
-    ///   records may have been stored: if so, the first of them is at `end`.
+    /// - Throws: `.refused("END_OFFSET_CHANGED")` if the partition ends elsewhere; the error's `endOffset` is the
+    ///   actual end, up to which it can be read. `.refused("MESSAGE_TOO_LARGE")` if the records do not fit into one
+    ///   batch of the topic. After `.timedOut` or `.closed` the records may have been stored; if so, the first is at
+    ///   `end`.
     public func append(
         _ records: [ProducerRecord], to partition: TopicPartition, ifEndsAt end: Offset
     ) async throws(ClientError) -> Offset {
@@ -44,7 +45,8 @@ extension Producer {
         var senders: [BatchProducer] = []
         while true {
             guard !isClosed else { throw .closed }
-            // Its own for each append at a time, so that a refused batch leaves no gap in the sequence of another.
+            // Each concurrent append uses its own producer id, so that a rejected batch leaves no gap in another's
+            // sequence.
             let known = conditionalProducers.removeValue(forKey: partition)
             batch.producer = if let known { known } else { try await newIdentity(until: deadline) }
             do throws(ClientError) {
@@ -52,7 +54,8 @@ extension Producer {
                 conditionalProducers[partition] = batch.producer.advanced(by: batch.recordCount)
                 return
             } catch {
-                // A partition that was made anew does not know the producer. The condition holds for the next one as well.
+                // A re-created partition does not know this producer. Retrying with a new one is safe: the condition
+                // still applies.
                 if error.reason == .refused("OUT_OF_ORDER_SEQUENCE_NUMBER"), known != nil { continue }
                 guard let realEnd = error.endOffset else { throw error }
                 if senders.count == 1 {
@@ -85,8 +88,8 @@ extension Producer {
     }
 
     /// - Parameters:
-    ///   - senders: Gets the batch's producer each time that it leaves.
-    ///   - byteCount: Becomes the size of the batch as it travels.
+    ///   - senders: The batch's producer is appended each time the batch is sent.
+    ///   - byteCount: Set to the size of the encoded batch.
     private func store(
         _ batch: BatchBuilder, in partition: TopicPartition, ifEndsAt end: Offset, until deadline: Deadline,
         _ senders: inout [BatchProducer], _ byteCount: inout Int
@@ -116,8 +119,8 @@ extension Producer {
         }
     }
 
-    /// Whether an earlier try was stored, though its answer was lost and the broker has forgotten the producer since: then what is at
-    /// `end` is of one of the senders.
+    /// Whether an earlier attempt was stored although its response was lost and the broker has since forgotten the
+    /// producer. In that case the batch at `end` comes from one of `senders`.
     private func isStored(
         in partition: TopicPartition, at end: Offset, by senders: [BatchProducer], until deadline: Deadline
     ) async throws(ClientError) -> Bool {
@@ -155,7 +158,7 @@ extension Cluster {
                 throw ClientError(.malformedAnswer, "the answer names no partition")
             }
             guard answer.errorCode == 0 else { throw ClientError(code: answer.errorCode, "\(partition)") }
-            // A new leader may not know yet that it is committed.
+            // A new leader may not know yet that the batch is committed.
             guard case .inline(let bytes) = answer.records, !bytes.isEmpty else {
                 throw ClientError(code: ErrorCode.offsetNotAvailable.rawValue, "\(partition)")
             }

@@ -3,14 +3,14 @@
 public import Primitives
 import Synchronization
 
-/// The promise that a record which was accepted is going to be stored, or that it will be said why not.
+/// The pending result of a record that the producer has accepted.
 public struct Delivery: Sendable {
     let batch: BatchReceipt
     let place: Int
 
-    /// Waits until the record is stored as safely as the producer asks for.
+    /// Waits until the record is stored, with the acknowledgement that the producer's settings require.
     ///
-    /// - Throws: why it was not stored, or `.timedOut`: it may have been.
+    /// - Throws: The reason why the record was not stored. After `.timedOut` it may have been stored.
     public func position() async throws(ClientError) -> RecordPosition {
         var place = place
         for outcome in await batch.outcomes() {
@@ -28,15 +28,15 @@ public struct Delivery: Sendable {
 public struct BatchOutcome: Sendable {
     public let partition: TopicPartition
     public let recordCount: Int
-    /// As it travelled: compressed, with its header; 0 when it did not.
+    /// The encoded size, compressed and including the header; 0 if the batch was never encoded.
     public let byteCount: Int
-    /// Since its first record was accepted.
+    /// The time since the batch's first record was accepted.
     public let elapsed: Duration
-    /// Offset of its first record, nil where the broker does not say; or why it was not stored.
+    /// The offset of the batch's first record (nil if the broker did not report it), or why the batch was not stored.
     public let result: Result<Offset?, ClientError>
 }
 
-/// What becomes of one batch, for all who wait for its records.
+/// The shared result of one batch, awaited by the deliveries of all its records.
 final class BatchReceipt: Sendable {
     private struct State {
         var outcomes: [BatchOutcome]?
@@ -49,7 +49,7 @@ final class BatchReceipt: Sendable {
 
     init(_ partition: TopicPartition) { self.partition = partition }
 
-    /// One for each batch that its records left in, in their order: more than one where the topic takes smaller batches.
+    /// The outcomes in record order. There are several if the batch had to be split for the topic's size limit.
     func outcomes() async -> [BatchOutcome] {
         await withCheckedContinuation { waiter in
             let outcomes = state.withLock { state in

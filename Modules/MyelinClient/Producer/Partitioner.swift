@@ -2,9 +2,9 @@
 
 package import Primitives
 
-/// Which partition a record goes to when it does not say.
+/// Chooses the partition for records that do not specify one.
 package struct Partitioner {
-    /// The partition that records without a key go to at present, by topic: one at a time, so that batches fill (KIP-480).
+    /// Each topic's current partition for records without a key. Using one at a time lets batches fill (KIP-480).
     private var sticky: [String: Int32] = [:]
 
     package init() {}
@@ -15,7 +15,8 @@ package struct Partitioner {
         return PartitionIndex(max(0, sticky[topic, default: -1]) % Int32(count))
     }
 
-    /// The batch of records without keys is full or under way: the next one goes elsewhere. The first one goes to partition 0.
+    /// Moves records without a key to the next partition, once their batch is full or in flight. It starts at partition
+    /// 0.
     package mutating func turn(_ topic: String) {
         sticky[topic] = (sticky[topic, default: -1] &+ 1) & 0x7fff_ffff
     }

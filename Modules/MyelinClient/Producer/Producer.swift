@@ -5,29 +5,29 @@ internal import KafkaProtocol
 internal import Primitives
 public import RecordBatch
 
-/// How a producer works.
+/// The configuration of a `Producer`.
 public struct ProducerSettings: Equatable, Sendable {
-    /// Whose copy counts as stored.
+    /// Which replicas must have a record before it counts as stored (Kafka's `acks`).
     public enum Acknowledgement: Int16, Sendable {
-        /// The leader's, in its page cache.
+        /// The leader has the record in its page cache.
         case leader = 1
-        /// Nobody's: a record counts when it has left, is sent once, and nobody learns its offset.
+        /// No acknowledgement: a record is sent once, counts as stored when sent, and its offset is not reported.
         case nobody = 0
-        /// All in-sync replicas', durable unless the topic says otherwise.
+        /// All in-sync replicas have the record, durably unless the topic is configured otherwise.
         case all = -1
     }
 
     public var acknowledgement = Acknowledgement.all
     public var codec = Codec.none
-    /// A batch is not made larger than this, before compression, unless a single record is.
+    /// The uncompressed size limit of a batch. Only a batch of a single record may exceed it.
     public var batchByteCountMax = 512 << 10
-    /// Records that wait; above it `send` waits.
+    /// The memory limit for records that are not yet stored. Above it, `send` waits.
     public var bufferByteCountMax = 32 << 20
-    /// From the time a batch leaves the queue until it is given up.
+    /// How long a batch is retried, counted from when it leaves the queue.
     public var deliveryMillisecondsMax: Int64 = 120_000
-    /// How long the broker may take over one request.
+    /// How long the broker may take for one request.
     public var requestMilliseconds: Int64 = 30_000
-    /// Makes the producer write in transactions only. Of all producers with one id the latest may write (KIP-98).
+    /// If set, the producer writes only in transactions. A newer producer with the same id fences this one (KIP-98).
     public var transactionalID: String?
     /// A transaction that is open for longer is aborted by its coordinator.
     public var transactionMilliseconds: Int32 = 60_000
@@ -35,12 +35,13 @@ public struct ProducerSettings: Equatable, Sendable {
     public init() {}
 }
 
-/// Writes records, each exactly once into its partition's log and in the order of `send` within a partition.
+/// Writes records exactly once, and within a partition in the order of `send`.
 ///
-/// Idempotence (KIP-98) is always on. One batch of a partition is under way at a time; others fill meanwhile, so order needs
-/// no further care and a busy partition sends large batches. Memory is bounded by `bufferByteCountMax`: `send` waits.
+/// Idempotence (KIP-98) is on unless acknowledgements are turned off. Each partition has one batch in flight while the
+/// next ones fill, which preserves order and gives a busy partition large batches. Memory is bounded by
+/// `bufferByteCountMax`, above which `send` waits.
 public actor Producer {
-    /// From version 12 on a batch adds its partition to the transaction by itself (KIP-890).
+    /// From version 12 on, a produce request adds its partition to the transaction implicitly (KIP-890).
     static let produceVersion: Int16 = 12
 
     let cluster: Cluster
@@ -49,27 +50,28 @@ public actor Producer {
     private var partitioner = Partitioner()
     private var accumulator: Accumulator<BatchReceipt>
     let onBatch: (@Sendable (BatchOutcome) -> Void)?
-    /// Partitions that a task is emptying.
+    /// The partitions for which a task is sending batches.
     private var draining: Set<TopicPartition> = []
     private var roomWaiters: Deque<CheckedContinuation<Void, Never>> = []
     private var idleWaiters: [CheckedContinuation<Void, Never>] = []
     private(set) var identity: BatchProducer?
-    /// Something may have been written under the identity that nobody knows of: the coordinator has to give the next one.
+    /// Whether a write under this identity has an unknown outcome, so that the coordinator must issue a new identity.
     var mustInitialize = false
     private var nextSequences: [TopicPartition: Int32] = [:]
-    /// Who appends next on a condition, by partition; none while somebody does, and after an append of which nobody knows the end.
+    /// The producer identity for each partition's next conditional append. It is absent while an append is using it,
+    /// and after an append with an unknown outcome.
     var conditionalProducers: [TopicPartition: BatchProducer] = [:]
     private(set) var isClosed = false
     private(set) var isAbandoned = false
     /// nil without a transactional id.
     var progress: TransactionProgress?
 
-    /// - Precondition: a producer with a transactional id asks for acknowledgements.
+    /// - Precondition: A producer with a transactional id must use acknowledgements.
     /// - Parameters:
-    ///   - client: Whose connections it shares.
-    ///   - settings: Kept for as long as it lives.
-    ///   - onBatch: Told of each batch when it is stored or given up, in the order of its partition, before its records'
-    ///     deliveries are: for progress and measurements. It holds the producer up while it runs.
+    ///   - client: The client whose connections the producer shares.
+    ///   - settings: Fixed for the producer's lifetime.
+    ///   - onBatch: Called for each batch that is stored or given up, for progress and measurements. Calls are in order
+    ///     within a partition and precede the completion of the batch's deliveries. They block the producer.
     public init(
         _ client: MyelinClient, settings: ProducerSettings = ProducerSettings(),
         onBatch: (@Sendable (BatchOutcome) -> Void)? = nil
@@ -89,13 +91,13 @@ public actor Producer {
     /// Accepts a record; waits while the buffer is full.
     ///
     /// Records of one partition are stored in the order in which calls return.
-    /// - Throws: when the topic is unknown, the partition does not exist, the producer is closed, or writes in transactions.
+    /// - Throws: If the topic or partition does not exist, or the producer is closed or transactional.
     public func send(_ record: ProducerRecord) async throws(ClientError) -> Delivery {
         guard progress == nil else { throw .outsideTransaction }
         return try await accept(record)
     }
 
-    /// Accepts records in this order, as if each was sent alone; those that come together share batches.
+    /// Accepts records in order, as if each were sent separately. Records passed together can share batches.
     public func send(_ records: [ProducerRecord]) async throws(ClientError) -> [Delivery] {
         guard progress == nil else { throw .outsideTransaction }
         var deliveries: [Delivery] = []
@@ -143,7 +145,8 @@ public actor Producer {
         return Delivery(batch: receipt, place: place)
     }
 
-    /// Where the record says or its key; without either in the batch that records without keys share, while it has room.
+    /// Uses the record's partition or else its key. Records with neither stay on one partition while its batch has
+    /// room.
     private func choosePartition(of record: ProducerRecord, _ stored: Record, count: Int) -> TopicPartition {
         func chosen() -> TopicPartition {
             TopicPartition(
@@ -169,8 +172,8 @@ public actor Producer {
         await cluster.settle(lane, withinMilliseconds: settings.requestMilliseconds)
     }
 
-    /// Gives up what is not stored, and takes nothing more. Deliveries that wait throw `.closed`: what was under way may have
-    /// been stored.
+    /// Gives up all unstored records and accepts no more. Pending deliveries throw `.closed`, although a batch in
+    /// flight may have been stored.
     public func abandon() async {
         isClosed = true
         isAbandoned = true
@@ -178,7 +181,7 @@ public actor Producer {
         await cluster.close(lane)
     }
 
-    /// Flushes, then takes nothing more.
+    /// Flushes, then accepts no more records.
     public func close() async {
         await flush()
         isClosed = true
@@ -202,8 +205,8 @@ public actor Producer {
         for waiter in waiters { waiter.resume() }
     }
 
-    /// Sends the records of a batch, in several where the topic takes smaller ones only. A record that is too large by itself
-    /// fails alone.
+    /// Sends a batch, splitting it if the topic accepts only smaller ones. A record that is too large by itself fails
+    /// alone.
     private func deliver(
         _ batch: Accumulator<BatchReceipt>.OpenBatch, to partition: TopicPartition
     ) async -> [BatchOutcome] {
@@ -245,7 +248,7 @@ public actor Producer {
         while let waiter = waiters.popFirst() { waiter.resume() }
     }
 
-    /// A batch may or may not be stored, so what follows cannot carry on its numbers.
+    /// The failed batch may or may not be stored, so later batches cannot continue its sequence numbers.
     private func giveUp(_ error: ClientError) {
         guard progress == nil else {
             progress?.note(error)
@@ -256,7 +259,7 @@ public actor Producer {
         nextSequences = [:]
     }
 
-    /// Goes on as another producer, or in another epoch of the same.
+    /// Switches to a new producer id or epoch and restarts the sequences.
     func become(_ identity: BatchProducer) {
         self.identity = identity
         mustInitialize = false
@@ -264,7 +267,7 @@ public actor Producer {
         progress?.hasWritten = false
     }
 
-    /// - Parameter byteCount: Becomes the size of the batch as it travels.
+    /// - Parameter byteCount: Set to the size of the encoded batch.
     private func store(
         _ builder: BatchBuilder, in partition: TopicPartition, until deadline: Deadline, _ byteCount: inout Int
     ) async throws(ClientError) -> Offset? {
@@ -292,7 +295,7 @@ public actor Producer {
         builder.split(below: byteCountMax)
     }
 
-    /// Builds and compresses away from the actor, so that other partitions go on.
+    /// Builds and compresses off the actor, so that other partitions are not blocked.
     @concurrent static func encode(_ builder: BatchBuilder) async -> SharedBytes {
         builder.build(using: Compressor()).bytes
     }
@@ -318,7 +321,7 @@ public actor Producer {
         }
         switch ErrorCode(rawValue: answer.errorCode) {
         case ErrorCode.none?: return Offset(answer.baseOffset)
-        // An earlier try was stored and its answer lost.
+        // An earlier attempt was stored, but its response was lost.
         case .duplicateSequenceNumber: return nil
         case .endOffsetChanged:
             throw ClientError(
@@ -334,7 +337,8 @@ public actor Producer {
     private func number(
         _ batch: inout BatchBuilder, for partition: TopicPartition, until deadline: Deadline
     ) async throws(ClientError) {
-        // Without answers nobody would notice that a batch is missing, but the broker would refuse those behind it.
+        // No sequences with acks=0: the producer would not notice a lost batch, and the broker would reject all later
+        // ones.
         guard settings.acknowledgement != .nobody, batch.producer == .none else { return }
         var producer = try await currentIdentity(until: deadline)
         producer.baseSequence = nextSequences[partition, default: 0]
@@ -350,7 +354,7 @@ public actor Producer {
             progress?.note(error)
             throw error
         }
-        // Another partition may have asked at the same time: one id for all.
+        // Another partition may have obtained an identity meanwhile. All partitions must use the same one.
         if let identity, !mustInitialize { return identity }
         become(found)
         return found

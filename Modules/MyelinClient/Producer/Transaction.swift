@@ -4,11 +4,11 @@ internal import KafkaProtocol
 internal import Primitives
 internal import RecordBatch
 
-/// A transaction that is open. Valid inside the closure that it was given to.
+/// An open transaction. It is valid only inside the closure that receives it.
 public struct Transaction: Sendable {
     let producer: Producer
 
-    /// As `Producer.send`; the record counts when the transaction is committed.
+    /// Like `Producer.send`, but the record takes effect only when the transaction commits.
     public func send(_ record: ProducerRecord) async throws(ClientError) -> Delivery {
         try await producer.accept(record)
     }
@@ -18,11 +18,11 @@ public struct Transaction: Sendable {
 struct TransactionProgress {
     let id: String
     var isOpen = false
-    /// Something was written that the coordinator, as far as is known, has not ended.
+    /// Whether there are writes in a transaction that the coordinator is not known to have ended.
     var hasWritten = false
-    /// Why it can only be aborted.
+    /// The error that forces the current transaction to abort.
     var failure: ClientError?
-    /// Another producer has this one's id: it never writes again.
+    /// Set once another producer has taken over the transactional id. This producer can never write again.
     var fenced: ClientError?
 
     init(_ id: String) { self.id = id }
@@ -36,10 +36,10 @@ struct TransactionProgress {
 // MARK: What users see
 
 extension Producer {
-    /// Takes the transactional id over: fences who had it before, and ends what was left open.
+    /// Takes over the transactional id: fences its previous producer and ends any transaction that was left open.
     ///
-    /// Call it before the first `poll` of a consumer whose offsets are to be committed: those of a transaction that is open are
-    /// waited for, and nobody ends it sooner than its time-out but the next producer of its id.
+    /// Call it before the first `poll` of a consumer whose offsets it will commit. The consumer waits for offsets in an
+    /// open transaction, and only the next producer with this id can end that transaction before it times out.
     public func initTransactions() async throws(ClientError) {
         guard progress != nil else {
             throw ClientError(.invalidArgument, "a producer without settings.transactionalID has no transactions")
@@ -47,8 +47,8 @@ extension Producer {
         try await settle()
     }
 
-    /// Runs `body` as one transaction: all that it sends, in whatever partitions, is seen together by those who read
-    /// committed records, or not at all. Commits when `body` returns, aborts when it throws.
+    /// Runs `body` as one transaction. Consumers that read committed records see everything it sends, in any
+    /// partitions, or nothing. Commits when `body` returns and aborts when it throws.
     ///
     /// ```swift
     /// let orders = try await consumer.poll()
@@ -58,15 +58,15 @@ extension Producer {
     /// ```
     ///
     /// - Parameters:
-    ///   - consumer: The offsets it has come to become part of the transaction (KIP-447); when it is aborted the consumer goes
-    ///     back to what was committed before. It has a group, and does not commit by itself.
+    ///   - consumer: A consumer whose offsets are committed with the transaction (KIP-447). On abort it goes back to
+    ///     its committed offsets. It must have a group and must not commit automatically.
     ///   - body: Sends through the transaction that it is given.
-    /// - Throws: What `body` throws; why the transaction was not committed. After `.timedOut` it may have been.
+    /// - Throws: The error of `body`, or the reason why the commit failed. After `.timedOut` it may have committed.
     public func transaction<Value: Sendable>(
         committing consumer: Consumer? = nil, _ body: @Sendable (Transaction) async throws -> Value
     ) async throws -> Value {
         do { try await begin() } catch {
-            // What was handed out for it would else be committed with the next transaction.
+            // Otherwise the records polled for this transaction would be committed with the next one.
             await consumer?.rewind()
             throw error
         }
@@ -106,15 +106,16 @@ extension Producer {
         }
     }
 
-    /// Ends what could not be ended before, and learns who this producer is from now on.
+    /// Aborts a transaction that could not be ended earlier, then makes sure that the producer has a valid identity.
     ///
-    /// InitProducerId alone is not enough: a coordinator that finds a transaction open fences the producer that asks (KIP-360).
+    /// InitProducerId alone is not enough: a coordinator that finds a transaction open fences the producer that asks
+    /// (KIP-360).
     private func settle() async throws(ClientError) {
         if mustInitialize {
             do throws(ClientError) { try await end(committing: false) } catch {
                 guard case .refused = error.reason, progress?.fenced == nil else { throw error }
-                // The coordinator knows of nothing to abort: the commit has arrived after all. To abort once more would be to speak of an
-                // epoch that InitProducerId may have ended, though its answer was lost.
+                // The coordinator has nothing to abort, so the commit arrived after all. Do not abort again: an
+                // InitProducerId whose response was lost may already have ended this epoch.
                 progress?.hasWritten = false
             }
         }
@@ -127,7 +128,8 @@ extension Producer {
 // MARK: The coordinator
 
 extension Producer {
-    /// With version 5 the answer brings the producer's next epoch, with which sequences begin anew (KIP-890).
+    /// Ends the transaction. The version 5 response carries the producer's next epoch, whose sequences start at 0
+    /// (KIP-890).
     private func end(committing isCommitted: Bool) async throws(ClientError) {
         guard let progress, progress.hasWritten, let identity else { return }
         let (cluster, lane, settings) = (cluster, lane, settings)
@@ -156,13 +158,13 @@ extension Producer {
         }
     }
 
-    /// What cannot be told to the coordinator now, it hears before the next transaction.
+    /// If the coordinator cannot be reached now, the abort is repeated before the next transaction.
     private func abort() async {
         guard progress?.fenced == nil else { return }
         do throws(ClientError) { try await end(committing: false) } catch { mustInitialize = true }
     }
 
-    /// A batch of the open transaction is about to leave.
+    /// Records that the open transaction is about to write.
     func noteWrite() { progress?.hasWritten = true }
 
     private func addOffsets(of consumer: Consumer) async throws(ClientError) {
