@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Bytes that come in pieces of one size and are taken from the front in pieces of another.
+/// A byte queue that is filled in chunks of one size and consumed from the front in chunks of another.
 ///
-/// What lies in one piece is sliced; only what spans pieces is copied.
+/// A read within one chunk is a slice; only a read that spans chunks is copied.
 public struct ByteQueue: Sendable {
-    /// Pieces are joined up to this size as they come, else who sends byte by byte costs many times what it sends.
+    /// Small chunks are joined up to this size on arrival. Otherwise a peer that sends single bytes would cost many
+    /// times the memory it sends.
     static let pieceBytesMin = 8 << 10
 
     private var pieces: [SharedBytes] = []
-    /// Bytes that were appended and not taken.
+    /// The number of bytes in the queue.
     public private(set) var count = 0
 
     public init() {}
@@ -22,10 +23,10 @@ public struct ByteQueue: Sendable {
         pieces[pieces.count - 1] = SharedBytes(joining: [last, bytes])
     }
 
-    /// The piece in front, made to hold at least `byteCount` bytes; it may hold more.
+    /// Returns the first chunk, after joining chunks until it holds at least `byteCount` bytes. It may hold more.
     ///
-    /// What is joined is copied, and no byte more than that: what follows stays where it is.
-    /// - Precondition: that many bytes are there, one at least.
+    /// Joining copies exactly `byteCount` bytes; the bytes after them stay where they are.
+    /// - Precondition: The queue is not empty and holds at least `byteCount` bytes.
     public mutating func front(holding byteCount: Int) -> SharedBytes {
         precondition(byteCount <= count && count > 0, "\(byteCount) bytes of a queue of \(count)")
         guard pieces[0].count < byteCount else { return pieces[0] }
@@ -42,9 +43,9 @@ public struct ByteQueue: Sendable {
         return joined
     }
 
-    /// Takes the first `byteCount` bytes away.
+    /// Removes and returns the first `byteCount` bytes.
     ///
-    /// - Precondition: as for `front(holding:)`.
+    /// - Precondition: The same as for `front(holding:)`.
     public mutating func take(_ byteCount: Int) -> SharedBytes {
         let first = front(holding: byteCount)
         count -= byteCount
@@ -58,7 +59,7 @@ public struct ByteQueue: Sendable {
 }
 
 extension SharedBytes {
-    /// The bytes of `parts`, one after the other, in memory of their own.
+    /// Concatenates `parts` into a new allocation.
     public init(joining parts: some Collection<SharedBytes>) {
         unsafe self.init(count: parts.reduce(0) { $0 + $1.count }) { target in
             var position = 0

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Why bytes from outside were refused, and where.
+/// Why decoding untrusted bytes failed, and at which position.
 public struct DecodeError: Error, Equatable, Sendable, CustomStringConvertible {
     public enum Reason: Equatable, Sendable {
         /// `needed` bytes were asked for and `available` are left.
         case truncated(needed: Int, available: Int)
         /// A varint longer than its type allows.
         case varintTooLong
-        /// A length or count below the smallest that is legal there.
+        /// A length or count is below the minimum that the field allows.
         case negativeLength(Int)
         /// More elements than the bytes left could hold, or than a limit allows.
         case countTooLarge(Int, limit: Int)
         case invalidUTF8
-        /// A field that must not be null is.
+        /// A non-nullable field is null.
         case unexpectedNull
-        /// A field has a value outside its set: a magic, a type, a version, a flag.
+        /// A field such as a magic byte, type, version or flag has an unknown value.
         case invalidValue(Int64)
         /// Bytes are left over after the end of the message.
         case trailingBytes(Int)
@@ -35,12 +35,13 @@ public struct DecodeError: Error, Equatable, Sendable, CustomStringConvertible {
     public var description: String { "\(reason) at byte \(position)" }
 }
 
-/// Reads big-endian fields from bytes that nobody vouches for: each read is checked, none allocates by a claimed length.
+/// Reads big-endian fields from untrusted bytes. Every read is bounds-checked, and none allocates memory based on a
+/// length that the input claims.
 public struct ByteReader: Sendable {
     public let bytes: SharedBytes
     @usableFromInline var place: Int
 
-    /// The next byte to be read, from the start of `bytes`.
+    /// The index in `bytes` of the next byte to be read.
     @inlinable public var position: Int { place }
 
     @inlinable public init(_ bytes: SharedBytes) { self.init(bytes, from: 0) }
@@ -92,7 +93,7 @@ public struct ByteReader: Sendable {
     public mutating func readString(count: Int) throws(DecodeError) -> String {
         let start = try take(count)
         let text = unsafe bytes.withUnsafeBytes { whole in
-            // A sixth of the time of the generic `String(validating:as:)`.
+            // This takes a sixth of the time of the generic `String(validating:as:)`.
             let part = unsafe UnsafeRawBufferPointer(rebasing: whole[start..<start + count])
             return unsafe try? String(copying: UTF8Span(validating: part.bindMemory(to: UInt8.self).span))
         }
@@ -100,7 +101,7 @@ public struct ByteReader: Sendable {
         return text
     }
 
-    /// Seven bits a byte, least significant first, at most five bytes.
+    /// Reads a varint of at most five bytes: seven bits per byte, least significant first.
     @inlinable public mutating func readUnsignedVarint32() throws(DecodeError) -> UInt32 {
         let start = position
         var value: UInt32 = 0
@@ -113,7 +114,7 @@ public struct ByteReader: Sendable {
         throw DecodeError(.varintTooLong, at: start)
     }
 
-    /// Seven bits a byte, least significant first, at most ten bytes.
+    /// Reads a varint of at most ten bytes: seven bits per byte, least significant first.
     @inlinable public mutating func readUnsignedVarint64() throws(DecodeError) -> UInt64 {
         let start = position
         var value: UInt64 = 0
@@ -149,7 +150,7 @@ public struct ByteReader: Sendable {
         return count
     }
 
-    /// Demands that nothing is left.
+    /// Throws unless all bytes have been read.
     @inlinable public func finish() throws(DecodeError) {
         guard isAtEnd else { throw DecodeError(.trailingBytes(remaining), at: position) }
     }

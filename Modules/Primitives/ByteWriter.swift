@@ -9,7 +9,7 @@ public struct ByteWriter: Sendable {
         storage.reserveCapacity(capacity)
     }
 
-    /// What was written.
+    /// The bytes written so far.
     @inlinable public var bytes: [UInt8] { storage }
     @inlinable public var count: Int { storage.count }
 
@@ -57,7 +57,7 @@ public struct ByteWriter: Sendable {
         writeUnsignedVarint32(UInt32(bitPattern: value << 1 ^ value >> 31))
     }
 
-    /// Puts `value` over bytes written before, for lengths and checksums known only at the end.
+    /// Overwrites earlier bytes with `value`, for lengths and checksums that are known only at the end.
     @inlinable
     public mutating func overwriteInteger<Integer: FixedWidthInteger>(_ value: Integer, at position: Int) {
         let size = Integer.bitWidth / 8
@@ -70,7 +70,7 @@ public struct ByteWriter: Sendable {
         }
     }
 
-    /// Cuts what was written after `count`, to try again.
+    /// Discards everything written after the first `count` bytes.
     public mutating func rewind(to count: Int) {
         precondition(count <= storage.count, "rewind to \(count) of \(storage.count)")
         storage.removeLast(storage.count - count)

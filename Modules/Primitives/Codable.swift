@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Numbers travel in text formats such as JSON as numbers, topic ids as their 22 characters.
+// In text formats such as JSON, number types are encoded as plain numbers and topic ids as their 22 characters.
 
 extension Offset: Codable {}
 extension LeaderEpoch: Codable {}

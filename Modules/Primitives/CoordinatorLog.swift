@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// What every coordinator that keeps its state in a log says to the shell that drives it.
+// Types shared between the coordinators that keep their state in a log and the code that drives them.
 
-/// The shell's name for one request; each gets exactly one `.reply`.
+/// Identifies one request. The driver chooses the token and gets exactly one `.reply` for it.
 public struct RequestToken: Number {
     public let rawValue: Int64
     @inlinable public init(rawValue: Int64) { self.rawValue = rawValue }
 }
 
-/// Names one `.append`; later ones are greater.
+/// Identifies one `.append`. Later appends have greater tickets.
 public struct AppendTicket: Number {
     public let rawValue: Int64
     @inlinable public init(rawValue: Int64) { self.rawValue = rawValue }
 }
 
-/// Why the log did not keep the records of an `.append`. They may still be there after a time-out, and come back when
-/// the partition is loaded again: the client was told to retry, and the same commit twice is the same commit.
+/// Why an `.append` failed. After a timeout the records may still be in the log and reappear when the partition is
+/// reloaded. That is safe: the client was told to retry, and repeating a commit changes nothing.
 public enum AppendFailure: Hashable, Sendable {
-    /// Fewer in-sync replicas than acks=all needs, or no partition.
+    /// There are fewer in-sync replicas than acks=all needs, or the partition does not exist.
     case notEnoughReplicas
     case timedOut
-    /// This node leads the partition no more.
+    /// This node no longer leads the partition.
     case leadershipLost
     case storageFailed
     case recordsTooLarge

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Deadlines in order. Setting, moving and cancelling one is O(log n) and hashes nothing; a cancelled one leaves nothing
-/// behind, so a heap holds as many entries as there are timers running.
+/// A min-heap of timers. Setting, moving and cancelling a timer is O(log n) and needs no hashing. Cancelling removes
+/// the entry, so the heap holds only running timers.
 package struct DeadlineHeap<Key: Sendable>: Sendable {
-    /// A running timer, kept by its owner; nil when none runs.
+    /// Refers to a running timer. The owner stores it as an optional that is nil while no timer runs.
     package struct Handle: Sendable, Equatable {
         fileprivate let slot: Int
     }
 
     private struct Timer: Sendable {
         var deadline: Instant
-        /// Breaks ties: of equal deadlines the one set first comes first.
+        /// Breaks ties: among equal deadlines, the timer that was set first fires first.
         var sequence: Int
         var position: Int
-        /// Nil in a slot to be used again.
+        /// Nil while the slot is vacant.
         var key: Key?
     }
 
@@ -27,7 +27,7 @@ package struct DeadlineHeap<Key: Sendable>: Sendable {
     package var count: Int { heap.count }
     package var next: Instant? { heap.first.map { timers[$0].deadline } }
 
-    /// Starts the timer, or moves it when it runs.
+    /// Starts the timer, or moves its deadline if it is already running.
     package mutating func set(_ handle: inout Handle?, to deadline: Instant, for key: @autoclosure () -> Key) {
         sequence += 1
         if let handle {
@@ -57,7 +57,7 @@ package struct DeadlineHeap<Key: Sendable>: Sendable {
         handle = nil
     }
 
-    /// Takes out the first timer whose deadline has come. Its owner forgets the handle before anything else.
+    /// Removes the earliest timer that is due. Its owner must clear the handle before using the heap again.
     package mutating func popDue(at now: Instant) -> Key? {
         guard let slot = heap.first, timers[slot].deadline <= now else { return nil }
         return remove(slot)

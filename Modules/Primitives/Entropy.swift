@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Randomness that a seed decides: xoshiro256** seeded by SplitMix64 (Blackman and Vigna, 2018).
+/// A seeded random number generator: xoshiro256** initialized by SplitMix64 (Blackman and Vigna, 2018).
 ///
-/// Not for secrets. Cores receive it as a parameter, so that one seed replays a whole run.
+/// Not suitable for secrets. Deterministic code receives it as a parameter, so that one seed replays a whole run.
 public struct Entropy: RandomNumberGenerator, Sendable {
     private var state: (UInt64, UInt64, UInt64, UInt64)
 
@@ -31,17 +31,17 @@ public struct Entropy: RandomNumberGenerator, Sendable {
         return result
     }
 
-    /// A number in `0..<bound`, each as likely (Lemire's method).
+    /// A uniformly distributed number in `0..<bound` (Lemire's method).
     public mutating func index(below bound: Int) -> Int {
         precondition(bound > 0, "no index below \(bound)")
         return Int(next(upperBound: UInt64(bound)))
     }
 
-    /// True `numerator` times in `denominator`.
+    /// Returns true with probability `numerator / denominator`.
     public mutating func chance(_ numerator: Int, in denominator: Int) -> Bool {
         index(below: denominator) < numerator
     }
 
-    /// An independent stream, so that drawing more for one concern does not shift another.
+    /// Derives an independent generator, so that extra draws for one purpose do not change the numbers for another.
     public mutating func split() -> Entropy { Entropy(seed: next()) }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// 128 random bits that name a topic for ever, also across deletion and re-creation (KIP-516).
+/// 128 random bits that identify a topic permanently. A topic that is deleted and re-created gets a new id (KIP-516).
 public struct TopicID: Hashable, Comparable, Sendable {
     public let high: UInt64
     public let low: UInt64
@@ -58,7 +58,7 @@ extension TopicID: CustomStringConvertible, LosslessStringConvertible {
     }
 }
 
-/// One partition of one topic, named so that a re-created topic of the same name is another one.
+/// Identifies a partition by topic id, so that it differs from the same partition of a re-created topic.
 public struct PartitionID: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let topic: TopicID
     public let index: PartitionIndex

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The longest text Kafka's formats can say: their lengths are 16-bit and signed.
+/// The longest string that Kafka's formats can encode, because their lengths are signed 16-bit integers.
 package let textByteCountMax = Int(Int16.max)
 
-// Texts, bytes and arrays as Kafka's record schemas write them: with 16 or 32-bit lengths, −1 for null; in flexible
-// versions (KIP-482) with a varint of the length plus one, 0 for null.
+// Strings, bytes and arrays as Kafka's record schemas encode them. Lengths have 16 or 32 bits, with −1 for null.
+// Flexible versions (KIP-482) use a varint of the length plus one, with 0 for null.
 extension ByteReader {
     package mutating func readVersion(upTo last: Int16) throws(DecodeError) -> Int16 {
         let start = position
@@ -25,7 +25,7 @@ extension ByteReader {
         return text
     }
 
-    /// Null reads as no bytes: old coordinators wrote members without an assignment that way.
+    /// Reads null as empty, because old Kafka coordinators wrote null for members without an assignment.
     package mutating func readBlob(flexible: Bool) throws(DecodeError) -> SharedBytes {
         let length = flexible ? Int(try readUnsignedVarint32()) - 1 : Int(try readInt32())
         return length == -1 ? .empty : try readBytes(count: length)
@@ -36,7 +36,7 @@ extension ByteReader {
         return try checkCount(count, elementByteCountMin: elementByteCountMin)
     }
 
-    /// Visits the tagged fields; each is a reader over its bytes alone.
+    /// Calls `visit` for each tagged field, with a reader limited to that field's bytes.
     package mutating func readTags(_ visit: (UInt32, ByteReader) throws(DecodeError) -> Void) throws(DecodeError) {
         let count = try checkCount(Int(try readUnsignedVarint32()), elementByteCountMin: 2)
         for _ in 0..<count {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The hash by which Kafka's Java clients spread keys, so that all clients agree where a key lives.
+/// The hash that Kafka's Java clients use to partition keys. Using it sends a key to the same partition as they do.
 ///
 /// - SeeAlso: Austin Appleby, MurmurHash2 (public domain); Kafka's seed is 0x9747b28c.
 public enum Murmur2 {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Text that names one kind of thing, compared byte by byte.
+/// A typed name that is compared byte by byte.
 ///
-/// `String` calls canonically equal Unicode texts equal; to Kafka they are two groups.
+/// `String` treats canonically equivalent Unicode strings as equal, but to Kafka they name two different groups.
 public protocol Name: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible,
     ExpressibleByStringLiteral
 where RawValue == String {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A number that means one thing, so that the compiler keeps it apart from every other number.
+/// An integer with a type of its own, so that the compiler rejects mixing it with other kinds of numbers.
 public protocol Number: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible
 where RawValue: FixedWidthInteger & SignedInteger & Sendable {
     init(rawValue: RawValue)

@@ -2,11 +2,11 @@
 
 internal import Glibc
 
-/// Addresses as numbers, in the one spelling that the system gives for a peer: `192.0.2.7`, `2001:db8::7`.
+/// Numeric IP addresses, in the canonical form in which the system reports a peer: `192.0.2.7`, `2001:db8::7`.
 public enum NumericAddress {
-    /// The address in that spelling: for `2001:DB8:0::7` too. An IPv4 address inside an IPv6 one is the IPv4 address.
+    /// Converts an address such as `2001:DB8:0::7` to canonical form. An IPv4-mapped address becomes plain IPv4.
     ///
-    /// - Returns: nil for what is no numeric address.
+    /// - Returns: nil if `text` is not a numeric address.
     public static func canonical(_ text: String) -> String? {
         var address = [UInt8](repeating: 0, count: 16)
         var spelling = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
@@ -18,8 +18,8 @@ public enum NumericAddress {
         return nil
     }
 
-    /// Whether an address may be that of a server on the open internet: it is neither the machine itself nor in a private or
-    /// reserved network (RFC 6890), and hides no such address inside it. False for what is no numeric address.
+    /// Whether an address can belong to a server on the public internet: it is not loopback, private or reserved (RFC
+    /// 6890), and does not embed such an IPv4 address. False if `text` is not a numeric address.
     public static func isPublic(_ text: String) -> Bool {
         var address = [UInt8](repeating: 0, count: 16)
         if unsafe inet_pton(AF_INET, text, &address) == 1 { return isPublic(v4: address.prefix(4)) }
@@ -31,7 +31,7 @@ public enum NumericAddress {
             return isPublic(v4: address.suffix(4))
         case (0x20, 0x02, _, _): return isPublic(v4: address[2..<6])
         case (0x20, 0x01, 0x0d, 0xb8), (0x20, 0x01, 0, _): return false
-        // Only 2000::/3 is given out.
+        // Only 2000::/3 is allocated for global unicast.
         default: return address[0] & 0xe0 == 0x20
         }
     }

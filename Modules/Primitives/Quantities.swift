@@ -6,7 +6,7 @@ package enum DurationText {
         ("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000), ("w", 604_800_000),
     ]
 
-    /// Milliseconds; nil when the text is no duration or does not fit.
+    /// Returns milliseconds, or nil if the text is not a duration or the value overflows.
     package static func parse(_ text: String) -> Int64? {
         var rest = Substring(text)
         var total: Int64 = 0
@@ -27,7 +27,7 @@ package enum DurationText {
 
 /// Sizes: `4096`, `64KiB`, `64k`, `1MiB`, `10GB`; K, M, G and T are powers of 1024 unless `B` alone follows them.
 package enum SizeText {
-    /// Bytes; nil when the text is no size or does not fit.
+    /// Returns bytes, or nil if the text is not a size or the value overflows.
     package static func parse(_ text: String) -> Int64? {
         let digits = text.prefix { $0.isASCII && $0.isNumber }
         let unit = text.dropFirst(digits.count).lowercased()

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Whom a client quota is for: a user, a client id, both together, or a network address (KIP-13, KIP-55, KIP-612).
+/// The subject of a client quota: a user, a client id, both together, or a network address (KIP-13, KIP-55, KIP-612).
 public struct QuotaEntity: Hashable, Sendable, Codable {
-    /// One part of an entity.
+    /// The user, client id or address of an entity: either a name or the default.
     public enum Part: Hashable, Sendable, Codable {
-        /// Whoever has no quota by name.
+        /// Matches every user, client id or address that has no quota under its own name.
         case byDefault
         case named(String)
     }
 
     public var user: Part?
     public var clientID: Part?
-    /// Alone: an address is never combined with a user or a client id.
+    /// An address is never combined with a user or a client id.
     public var address: Part?
 
     public init(user: Part? = nil, clientID: Part? = nil, address: Part? = nil) {
@@ -22,7 +22,7 @@ public struct QuotaEntity: Hashable, Sendable, Codable {
 }
 
 extension QuotaEntity.Part: Comparable {
-    /// The default before names.
+    /// The default sorts before all names.
     public static func < (left: Self, right: Self) -> Bool {
         switch (left, right) {
         case (.byDefault, .named): true
@@ -33,7 +33,7 @@ extension QuotaEntity.Part: Comparable {
 }
 
 extension QuotaEntity: Comparable {
-    /// By user, then client id, then address; what is absent comes first.
+    /// Sorts by user, then client id, then address. An absent part sorts first.
     public static func < (left: QuotaEntity, right: QuotaEntity) -> Bool {
         for part in [\QuotaEntity.user, \.clientID, \.address] where left[keyPath: part] != right[keyPath: part] {
             guard let one = left[keyPath: part] else { return true }
@@ -46,15 +46,15 @@ extension QuotaEntity: Comparable {
 
 /// What a client quota limits. The raw values are Kafka's names.
 public enum QuotaKey: String, CaseIterable, Comparable, Sendable, Codable {
-    /// Bytes a second of produce requests.
+    /// Bytes per second in produce requests.
     case producerByteRate = "producer_byte_rate"
-    /// Bytes a second of fetch responses.
+    /// Bytes per second in fetch responses.
     case consumerByteRate = "consumer_byte_rate"
     /// Processor time in percent of one shard (KIP-124); 200 is two shards fully used.
     case requestPercentage = "request_percentage"
-    /// Partitions a second created and deleted (KIP-599).
+    /// Partitions created or deleted per second (KIP-599).
     case controllerMutationRate = "controller_mutation_rate"
-    /// Connections a second from one address (KIP-612).
+    /// New connections per second from one address (KIP-612).
     case connectionCreationRate = "connection_creation_rate"
 
     public static func < (left: QuotaKey, right: QuotaKey) -> Bool { left.rawValue < right.rawValue }

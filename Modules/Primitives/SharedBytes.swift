@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An immutable run of bytes with a shared owner: what a socket delivered, a file was read into, a message is sliced from.
+/// Immutable bytes with a reference-counted owner, such as a socket's receive buffer or the result of a file read.
 ///
-/// Slicing copies nothing: a slice keeps the owner alive. No type of a network or disk library shows through, so parsers
-/// and storage work on it and the edge can be exchanged.
+/// Slicing copies nothing: a slice keeps the owner alive. The type exposes nothing of the network or disk library, so
+/// parsers and storage do not depend on either.
 @safe public struct SharedBytes: @unchecked Sendable {
     // Proof of @unchecked: the memory is immutable from here on and lives as long as `owner`, which is retained.
     @usableFromInline let base: UnsafeRawPointer?
     @usableFromInline let owner: AnyObject?
     public let count: Int
 
-    /// No bytes.
     public static let empty = unsafe SharedBytes(base: nil, count: 0, owner: nil)
 
     /// Shares memory that `owner` keeps alive.
@@ -42,13 +41,13 @@
 
     @inlinable public var isEmpty: Bool { count == 0 }
 
-    /// The `length` bytes from `start` on, sharing the owner. Traps when they are not inside.
+    /// The `length` bytes from `start` on, sharing the owner. Traps when out of bounds.
     @inlinable public func slice(from start: Int, count length: Int) -> SharedBytes {
         precondition(start >= 0 && length >= 0 && start <= count - length, "slice \(start)+\(length) of \(count)")
         return unsafe SharedBytes(base: base.map { unsafe $0 + start }, count: length, owner: owner)
     }
 
-    /// Lends the bytes for the time of `body`; the pointer must not escape it.
+    /// Lends the bytes for the duration of `body`; the pointer must not escape it.
     @inlinable public func withUnsafeBytes<Result, Failure: Error>(
         _ body: (UnsafeRawBufferPointer) throws(Failure) -> Result
     ) throws(Failure) -> Result {
@@ -61,7 +60,7 @@
         return unsafe base.unsafelyUnwrapped.load(fromByteOffset: index, as: UInt8.self)
     }
 
-    /// The big-endian integer at `position`. Traps when it is not inside: parsers use `ByteReader`.
+    /// The big-endian integer at `position`. Traps when out of bounds, so parsers use `ByteReader` instead.
     @inlinable public func loadBigEndian<Integer: FixedWidthInteger>(
         at position: Int, as type: Integer.Type = Integer.self
     ) -> Integer {
@@ -71,7 +70,7 @@
             bigEndian: base.unsafelyUnwrapped.loadUnaligned(fromByteOffset: position, as: Integer.self))
     }
 
-    /// The same bytes in memory of their own.
+    /// A copy in a new allocation, which does not keep the original owner alive.
     public var copied: SharedBytes {
         unsafe withUnsafeBytes { source in
             unsafe SharedBytes(count: source.count) { unsafe $0.copyMemory(from: source) }
@@ -95,7 +94,7 @@ extension SharedBytes: ExpressibleByArrayLiteral, CustomStringConvertible {
     public var description: String { "\(count) bytes" }
 }
 
-/// Owner of bytes on the heap, which follow it in the same allocation.
+/// A heap owner that stores its bytes in the same allocation as the object.
 ///
-/// Written only inside `SharedBytes.init(count:filledBy:)`, before anyone else can see it.
+/// The bytes are written only inside `SharedBytes.init(count:filledBy:)`, before they are shared.
 private final class HeapBytes: ManagedBuffer<Void, UInt8> {}

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Finds the name that somebody probably meant.
+/// Suggests the intended name for a misspelled one.
 public enum Spelling {
-    /// Names longer than this count as far from every other.
+    /// Names longer than this never match.
     private static let byteCountMax = 128
 
-    /// The known name with the fewest edits, when they are at most a third of its length; the first one of several.
+    /// The known name with the smallest edit distance, if that is at most a third of its length (one edit is always
+    /// allowed). The first name wins a tie.
     ///
-    /// - Complexity: O(names × bytes of `name` × bytes of a name).
+    /// - Complexity: O(number of names × length of `name` × length of a known name).
     public static func nearest(to name: String, among known: some Sequence<String>) -> String? {
         var best: (name: String, distance: Int)?
         for candidate in known {
@@ -18,7 +19,7 @@ public enum Spelling {
         return best?.name
     }
 
-    /// Insertions, deletions and replacements of one byte that turn `one` into `other` (Levenshtein).
+    /// The Levenshtein distance in bytes.
     private static func distance(_ one: String, _ other: String) -> Int {
         let left = Array(one.utf8)
         let right = Array(other.utf8)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A point of the monotonic clock, in nanoseconds from an arbitrary start. Deadlines and ages are made of these.
+/// A point on the monotonic clock, in nanoseconds from an arbitrary start. Used for deadlines and ages.
 public struct Instant: Hashable, Comparable, Sendable {
     public let nanoseconds: Int64
     @inlinable public init(nanoseconds: Int64) { self.nanoseconds = nanoseconds }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// One partition by the name of its topic, as consumers commit it.
+/// Identifies a partition by topic name, as consumers do when they commit offsets.
 public struct TopicPartition: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let topic: String
     public let partition: PartitionIndex
