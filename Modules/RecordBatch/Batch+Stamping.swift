@@ -3,8 +3,8 @@
 public import Primitives
 
 extension Batch {
-    /// The batch with another base offset and leader epoch, as two pieces to write one after the other: 16 fresh bytes
-    /// and the untouched rest. Nothing of the payload is copied or read: both fields lie outside the checksum.
+    /// The batch with a new base offset and leader epoch, as two pieces to write in order: 16 new bytes and the
+    /// unchanged rest. The payload is neither copied nor read, because the checksum does not cover these fields.
     public func pieces(baseOffset: Offset, leaderEpoch: LeaderEpoch) -> [SharedBytes] {
         var writer = ByteWriter(capacity: Self.stampByteCount)
         writer.writeInt64(baseOffset.rawValue)
@@ -30,6 +30,6 @@ extension Batch {
         return [changed.encoded, payload]
     }
 
-    /// Base offset, length and leader epoch: what a broker writes afresh.
+    /// The size of the base offset, length and leader epoch, which the broker rewrites on append.
     static let stampByteCount = 16
 }

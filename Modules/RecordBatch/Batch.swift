@@ -4,8 +4,8 @@ public import Primitives
 
 /// One complete v2 batch: 61 header bytes and its records, compressed or not, sharing the memory it was found in.
 ///
-/// Complete means that all bytes its length field claims are there. The checksum is checked by `verifyChecksum`, the
-/// records by `BatchValidator`; until then nobody vouches for more than the length and the magic.
+/// Complete means that all bytes claimed by the length field are present. Only the length and the magic are checked
+/// here; `verifyChecksum` checks the checksum and `BatchValidator` checks the records.
 public struct Batch: Equatable, Sendable {
     public let header: BatchHeader
     /// The whole batch, `header.totalByteCount` bytes.
@@ -13,7 +13,7 @@ public struct Batch: Equatable, Sendable {
 
     /// Reads the batch at `position`; bytes after its end are left alone.
     ///
-    /// - Throws: `.truncated` when the batch is not all there, `.invalidValue` for a magic other than 2 or an impossible
+    /// - Throws: `.truncated` if the batch is incomplete, `.invalidValue` for a magic other than 2 or an impossible
     ///   length.
     public init(parsing bytes: SharedBytes, at position: Int = 0) throws(DecodeError) {
         header = try BatchHeader(parsing: bytes, at: position)
@@ -30,7 +30,7 @@ public struct Batch: Equatable, Sendable {
         self.bytes = bytes
     }
 
-    /// The records as they travel: compressed when `header.codec` says so.
+    /// The encoded records, compressed if `header.codec` says so.
     public var payload: SharedBytes {
         bytes.slice(from: BatchHeader.byteCount, count: bytes.count - BatchHeader.byteCount)
     }
@@ -40,7 +40,7 @@ public struct Batch: Equatable, Sendable {
         return CRC32C.checksum(of: bytes.slice(from: start, count: bytes.count - start))
     }
 
-    /// Demands that the bytes from 21 on have the checksum the header states.
+    /// Checks the header's checksum, which covers byte 21 to the end of the batch.
     ///
     /// - Throws: `.checksumMismatch` at the position of the checksum, byte 17.
     public func verifyChecksum() throws(DecodeError) {

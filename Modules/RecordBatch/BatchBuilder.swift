@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Who writes a batch, for idempotence and transactions (KIP-98).
+/// The producer fields of a batch, used for idempotence and transactions (KIP-98).
 public struct BatchProducer: Equatable, Sendable {
     public var id: ProducerID
     public var epoch: ProducerEpoch
@@ -19,10 +19,10 @@ public struct BatchProducer: Equatable, Sendable {
     public static let none = BatchProducer(id: .none, epoch: .none, baseSequence: -1)
 }
 
-/// Builds one batch from records, the bytes equal to those of Kafka's own clients where no codec is used.
+/// Builds one batch from records. Without compression, the bytes are identical to those of Kafka's own clients.
 public struct BatchBuilder: Sendable {
     public let codec: Codec
-    /// May be set until the batch is built: a client knows the sequence number when it sends.
+    /// Can be changed until the batch is built, because a client knows the sequence number only when it sends.
     public var producer: BatchProducer
     public let isTransactional: Bool
     private var isControl = false
@@ -74,14 +74,14 @@ public struct BatchBuilder: Sendable {
         precondition(uncompressedByteCount <= Int(Int32.max), "a batch of \(uncompressedByteCount) bytes")
     }
 
-    /// Adds a record with its own key, value, headers and time; its offset is its place here.
+    /// Adds the key, value, headers and timestamp of `record`. Its offset is replaced by its position in this batch.
     public mutating func append(_ record: Record) {
         append(timestamp: record.timestamp, key: record.key, value: record.value, headers: record.headers)
     }
 
     /// The batch, checksum included.
     ///
-    /// - Parameter baseOffset: 0 when a client builds it: the broker assigns offsets.
+    /// - Parameter baseOffset: Clients leave it at 0, because the broker assigns offsets.
     /// - Precondition: at least one record was appended, and a transactional batch has a producer.
     public func build(
         using compressor: Compressor, baseOffset: Offset = .zero, leaderEpoch: LeaderEpoch = .none
@@ -116,7 +116,7 @@ public struct BatchBuilder: Sendable {
 }
 
 extension Batch {
-    /// Puts `header` before `payload`, with the length and checksum that belong to them.
+    /// Builds a batch from `header` and `payload`, computing the length and the checksum.
     init(_ header: BatchHeader, payload: SharedBytes) {
         var header = header
         header.batchLength = Int32(BatchHeader.byteCount - BatchHeader.lengthPrefixByteCount + payload.count)
@@ -129,7 +129,7 @@ extension Batch {
 
     /// The same records under another codec: for a topic whose `compression.type` differs from the producer's.
     ///
-    /// All of the header but attributes, length and checksum stays as it was.
+    /// Only the attributes, the length and the checksum in the header change.
     public func recompressed(
         to codec: Codec, using decompressor: Decompressor, _ compressor: Compressor
     ) throws(RecordsError) -> Batch {

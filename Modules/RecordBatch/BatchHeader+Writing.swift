@@ -9,7 +9,7 @@ extension BatchHeader {
     static let controlBit: Int16 = 0x20
     /// The base timestamp is the time from which compaction may drop the batch's tombstones (KIP-534).
     static let deleteHorizonBit: Int16 = 0x40
-    /// Bits that no version of the format has given a meaning.
+    /// Attribute bits that no version of the format defines.
     static let reservedBits: Int16 = ~0x7f
 
     public init(
@@ -32,14 +32,14 @@ extension BatchHeader {
         self.recordCount = recordCount
     }
 
-    /// The 61 bytes as they travel, `checksum` as it stands.
+    /// The 61 encoded bytes. `checksum` is written as it is, not recomputed.
     public var encoded: SharedBytes {
         var writer = ByteWriter(capacity: Self.byteCount)
         write(to: &writer)
         return writer.shared
     }
 
-    /// Appends the 61 bytes as they travel, `checksum` as it stands.
+    /// Appends the 61 encoded bytes. `checksum` is written as it is, not recomputed.
     public func write(to writer: inout ByteWriter) {
         writer.writeInt64(baseOffset.rawValue)
         writer.writeInt32(batchLength)
@@ -56,7 +56,7 @@ extension BatchHeader {
         writer.writeInt32(recordCount)
     }
 
-    /// The checksum that belongs to this header before `payload`: over byte 21 to the end of the batch.
+    /// The checksum of a batch made of this header and `payload`. It covers byte 21 to the end of the batch.
     public func computedChecksum(payload: SharedBytes) -> UInt32 {
         var crc = CRC32C()
         crc.update(encoded.slice(from: Self.checksumStart, count: Self.byteCount - Self.checksumStart))

@@ -11,7 +11,7 @@ public enum Codec: UInt8, Sendable, CaseIterable {
     case zstd = 4
 }
 
-/// Who stamped the records: attribute bit 3.
+/// Whether the producer or the broker set the records' timestamps: attribute bit 3.
 public enum TimestampType: UInt8, Sendable {
     case createTime = 0
     case logAppendTime = 1
@@ -22,14 +22,14 @@ public enum TimestampType: UInt8, Sendable {
 /// Base offset and leader epoch lie outside the checksum, so a broker sets them without touching the rest.
 public struct BatchHeader: Equatable, Sendable {
     public static let byteCount = 61
-    /// Bytes before those that `batchLength` counts: base offset and the length itself.
+    /// The size of the base offset and the length field, which `batchLength` does not count.
     public static let lengthPrefixByteCount = 12
     /// Where the bytes covered by the checksum begin.
     public static let checksumStart = 21
     public static let magic: Int8 = 2
 
     public var baseOffset: Offset
-    /// Bytes after this field: the whole batch less 12.
+    /// The number of bytes after this field: the size of the batch minus 12.
     public var batchLength: Int32
     public var partitionLeaderEpoch: LeaderEpoch
     public var checksum: UInt32
@@ -69,10 +69,10 @@ public struct BatchHeader: Equatable, Sendable {
         }
     }
 
-    /// The whole batch, header and length field included.
+    /// The size of the whole batch, including the header.
     public var totalByteCount: Int { Int(batchLength) + Self.lengthPrefixByteCount }
     public var lastOffset: Offset { baseOffset + Int64(lastOffsetDelta) }
-    /// Offset after the last record's.
+    /// The offset that follows the last record.
     public var nextOffset: Offset { lastOffset.next }
     public var codec: Codec? { Codec(rawValue: UInt8(truncatingIfNeeded: attributes & 0x7)) }
     public var timestampType: TimestampType {
@@ -80,7 +80,7 @@ public struct BatchHeader: Equatable, Sendable {
         set { attributes = attributes & ~0x8 | (newValue == .logAppendTime ? 0x8 : 0) }
     }
     public var isTransactional: Bool { attributes & 0x10 != 0 }
-    /// Holds markers, not records of clients.
+    /// Whether the batch holds control records, such as transaction markers, instead of client data.
     public var isControl: Bool { attributes & 0x20 != 0 }
     public var hasProducer: Bool { producerID.rawValue >= 0 }
     /// Sequence number of the last record; wraps from 2^31-1 to 0.

@@ -2,31 +2,31 @@
 
 public import Primitives
 
-/// Why a batch is not taken from a producer.
+/// Why a produced batch is rejected.
 public enum BatchRefusal: Error, Equatable, Sendable {
-    /// Not one whole batch: cut short, an impossible length, or bytes after it.
+    /// The bytes are not exactly one batch: they are truncated, have an impossible length, or continue after its end.
     case malformed(DecodeError)
     case unsupportedMagic(Int8)
     case checksumMismatch(expected: UInt32, actual: UInt32)
     case tooLarge(byteCount: Int, byteCountMax: Int)
     /// Attribute bits 0-2 name no codec.
     case unknownCodec(Int16)
-    /// Attribute bits are set that have no meaning or that only a broker may set.
+    /// An attribute bit is set that is undefined or that only a broker may set.
     case reservedAttributes(Int16)
-    /// Attribute bit 3 is set: only brokers stamp append time.
+    /// Attribute bit 3 is set, but only a broker may set the log append time.
     case timestampTypeSetByProducer
-    /// No record, or a count other than `lastOffsetDelta` + 1.
+    /// The batch has no records, or their count is not `lastOffsetDelta` + 1.
     case recordCountMismatch(recordCount: Int32, lastOffsetDelta: Int32)
-    /// Producer id, epoch and sequence do not go together, or a transactional batch has no producer.
+    /// The producer id, epoch and sequence are inconsistent, or a transactional batch has no producer.
     case inconsistentProducer(ProducerID, ProducerEpoch, baseSequence: Int32)
     case undecompressible(DecompressionRefusal)
-    /// A record's fields contradict its length or its place. `index` counts records from 0, `position` bytes of the
-    /// uncompressed records.
+    /// A record's fields contradict its length or its place in the batch. `index` counts records from 0, and `position`
+    /// is a byte position in the uncompressed records.
     case malformedRecord(RecordDefect, index: Int, position: Int)
     /// Bytes are left over after the last record.
     case trailingBytes(count: Int)
-    /// Records that break a rule of the topic, counted from 0. `indexes` has all of them, or none where they are so many that an
-    /// answer naming them would be larger than the batch.
+    /// Some records break a rule of the topic. `indexes` lists all of them, counted from 0. It is empty if listing them
+    /// would make the response larger than the batch.
     case refusedRecords(indexes: [Int], first: RecordRefusal)
 }
 
@@ -39,7 +39,7 @@ public enum RecordRefusal: Equatable, Sendable {
 
 /// What is wrong with a record.
 public enum RecordDefect: Error, Equatable, Sendable {
-    /// The records end inside this one.
+    /// The data ends in the middle of this record.
     case truncated
     /// A variable-length integer longer than its type.
     case varintTooLong
@@ -51,6 +51,6 @@ public enum RecordDefect: Error, Equatable, Sendable {
     case lengthMismatch
     /// Offset deltas must be 0, 1, 2 and so on.
     case offsetDelta(Int64)
-    /// The time is outside 64 bits.
+    /// The timestamp overflows 64 bits.
     case timestampOverflow
 }

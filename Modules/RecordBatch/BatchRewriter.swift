@@ -3,19 +3,20 @@
 public import Primitives
 
 extension BatchHeader {
-    /// When compaction may drop the batch's tombstones or marker (KIP-534); nil while no pass has met them.
+    /// When compaction may drop the batch's tombstones or marker (KIP-534); nil until a compaction pass sets it.
     public var deleteHorizon: Timestamp? { attributes & Self.deleteHorizonBit == 0 ? nil : baseTimestamp }
 
-    /// Holds no record: what compaction leaves of a batch for its offsets and its producer's sequence.
+    /// Whether the batch has no records. Compaction leaves such a batch to preserve offsets and a producer's sequence.
     public var isEmpty: Bool { recordCount == 0 }
 
-    /// Holds no record and speaks of no producer: it only stands for offsets whose batches are gone.
+    /// Whether the batch has neither records nor a producer, and only covers the offsets of removed batches.
     public var isFiller: Bool { isEmpty && !hasProducer && !isControl }
 }
 
-/// Puts a stored batch together again from some of its records.
+/// Rebuilds a stored batch from a subset of its records.
 ///
-/// Offsets, leader epoch, producer, sequences and codec stay, so that nobody who counts them notices (KIP-98, KIP-534).
+/// Offsets, leader epoch, producer, sequences and codec are preserved, so that offset and sequence checks still pass
+/// (KIP-98, KIP-534).
 public struct BatchRewriter: Sendable {
     private let original: BatchHeader
     private let baseTimestamp: Timestamp
@@ -26,7 +27,7 @@ public struct BatchRewriter: Sendable {
     private var recordCount: Int32 = 0
     private var maxTimestamp = Timestamp.none
 
-    /// - Parameter deleteHorizon: Becomes the base of the record's times and is marked as such; nil leaves both as they are.
+    /// - Parameter deleteHorizon: If not nil, it replaces the base timestamp and the delete horizon bit is set.
     public init(_ original: BatchHeader, deleteHorizon: Timestamp? = nil) {
         self.original = original
         baseTimestamp = deleteHorizon ?? original.baseTimestamp
@@ -37,9 +38,10 @@ public struct BatchRewriter: Sendable {
 
     public var isEmpty: Bool { recordCount == 0 }
 
-    /// Keeps a record of the batch; they come in the order they had.
+    /// Adds a record of the original batch. Records must be added in their original order.
     ///
-    /// - Returns: False, with nothing kept, when its time cannot be told from the new base: 292 million years apart.
+    /// - Returns: False, without adding the record, if its distance from the new base timestamp overflows 64 bits (292
+    ///   million years).
     public mutating func keep(_ record: StoredRecord) -> Bool {
         let time = original.baseTimestamp.rawValue &+ record.timestampDelta
         if isRebased {
@@ -74,7 +76,7 @@ public struct BatchRewriter: Sendable {
 }
 
 extension Batch {
-    /// What is left of a batch when all its records go: its offsets, time, and its producer's epoch and sequences.
+    /// The batch without its records. Its offsets, max timestamp, and producer epoch and sequences are preserved.
     public static func emptied(_ original: BatchHeader) -> Batch {
         var header = original
         header.attributes &= ~(BatchHeader.codecMask | BatchHeader.deleteHorizonBit)
@@ -83,9 +85,9 @@ extension Batch {
         return Batch(header, payload: .empty)
     }
 
-    /// Stands for `offsets`, of which no record is left, so that the batches of a log cover its offsets without a gap.
+    /// An empty batch that covers `offsets`, whose records were all removed, so that the log's batches have no gap.
     ///
-    /// - Parameter leaderEpoch: Of the batches that were there.
+    /// - Parameter leaderEpoch: The epoch of the removed batches.
     /// - Precondition: at least one offset, at most 2^31 of them.
     public static func filler(_ offsets: Range<Offset>, leaderEpoch: LeaderEpoch) -> Batch {
         let delta = offsets.upperBound.distance(from: offsets.lowerBound) - 1

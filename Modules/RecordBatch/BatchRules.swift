@@ -2,14 +2,14 @@
 
 public import Primitives
 
-/// What a topic demands of a produced batch. Times are absolute, so that the validator needs no clock.
+/// A topic's requirements for a produced batch. Times are absolute, so that the validator needs no clock.
 public struct BatchRules: Equatable, Sendable {
-    /// `max.message.bytes`: the whole batch as it travels, header included.
+    /// `max.message.bytes`: the limit on the encoded batch, including its header.
     public var batchBytesMax: Int
-    /// Compacted topics: each record needs a key.
+    /// Whether every record needs a key, as in compacted topics.
     public var requiresKeys: Bool
-    /// Earliest and latest create time taken: now − `message.timestamp.before.max.ms` and now + `…after.max.ms`.
-    /// Not applied to topics with append time: leave them open there.
+    /// The earliest and latest create time accepted: now − `message.timestamp.before.max.ms` and now +
+    /// `message.timestamp.after.max.ms`. Leave both unbounded for topics that use log append time.
     public var earliestTimestamp: Timestamp
     public var latestTimestamp: Timestamp
 
@@ -23,18 +23,18 @@ public struct BatchRules: Equatable, Sendable {
         self.latestTimestamp = latestTimestamp
     }
 
-    /// Kafka's defaults: 1 MiB and 12 bytes, any time.
+    /// Kafka's defaults: 1 MiB plus 12 bytes, and any timestamp.
     public static let standard = BatchRules(batchBytesMax: 1_048_588)
 }
 
 /// A batch whose every record was checked.
 public struct ValidatedBatch: Equatable, Sendable {
     public let batch: Batch
-    /// Latest create time among the records. The header may state another one (older clients do): store this.
+    /// The latest create time among the records. Store this value, because older clients put a wrong one in the header.
     public let maxTimestamp: Timestamp
-    /// Offset delta of the first record that has it.
+    /// The offset delta of the first record with `maxTimestamp`.
     public let maxTimestampOffsetDelta: Int32
-    /// Bytes of the records when not compressed.
+    /// The uncompressed size of the records.
     public let recordsByteCount: Int
 
     public var header: BatchHeader { batch.header }
@@ -55,7 +55,7 @@ public struct ValidatedBatch: Equatable, Sendable {
 
     /// The same batch under another codec, for a topic whose `compression.type` differs from the producer's.
     ///
-    /// Its size is new: the caller compares it with `batchBytesMax` again.
+    /// The size changes, so the caller must check it against `batchBytesMax` again.
     public func recompressed(
         to codec: Codec, using decompressor: Decompressor, _ compressor: Compressor
     ) throws(RecordsError) -> ValidatedBatch {

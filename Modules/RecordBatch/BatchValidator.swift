@@ -2,16 +2,16 @@
 
 public import Primitives
 
-/// Proves that a batch from a producer is one that every reader can read, before any of it is stored.
+/// Checks that a produced batch is readable by every consumer, before any of it is stored.
 ///
-/// Uncompressed records are walked where they lie, without allocating; compressed ones are expanded within limits first.
-/// Control and transactional batches pass: whether the sender may write them is the caller's question.
+/// Uncompressed records are checked in place, without allocating; compressed ones are first decompressed within limits.
+/// Control and transactional batches are accepted: the caller decides whether the sender may write them.
 public struct BatchValidator {
     public let decompressor: Decompressor
 
     public init(decompressor: Decompressor = Decompressor()) { self.decompressor = decompressor }
 
-    /// Checks that `bytes` are exactly one batch that keeps the `rules`.
+    /// Checks that `bytes` are exactly one batch that satisfies `rules`.
     ///
     /// - Throws: the first rule broken, in the order size, layout, checksum, attributes, counts, producer, records.
     /// - Complexity: O(bytes); about one pass for the checksum and a look at each record's lengths.
@@ -58,7 +58,7 @@ public struct BatchValidator {
         }
     }
 
-    /// Without a producer id, epoch and sequence mean nothing and clients write various values: −1, 0.
+    /// Without a producer id, the epoch and sequence are ignored, because clients write either −1 or 0 there.
     private static func checkProducer(_ header: BatchHeader) throws(BatchRefusal) {
         let sequenceIsFine = header.isControl || header.baseSequence >= 0
         let isFine =

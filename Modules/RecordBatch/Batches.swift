@@ -2,16 +2,16 @@
 
 public import Primitives
 
-/// Why the next batch could not be taken, with the position it would begin at.
+/// Why the next batch could not be read, and the position at which it would begin.
 public enum BatchesError: Error, Equatable, Sendable {
-    /// What is there may be the beginning of a batch, but the bytes end before it does: read more, or a torn tail.
-    /// `needed` is the size of the batch, or of its header while the length is not known.
+    /// The bytes end in the middle of what may be a batch: either more must be read, or this is a torn tail. `needed`
+    /// is the size of the batch, or of its header if the length is not yet known.
     case partial(at: Int, needed: Int, available: Int)
-    /// No batch begins like this, however many bytes follow: magic or length is impossible.
+    /// The magic or the length is impossible, so no further bytes can make this a batch.
     case garbage(at: Int, DecodeError)
 }
 
-/// Takes one batch after the other from bytes that nobody vouches for.
+/// Iterates over the batches in untrusted bytes.
 ///
 /// Checks lengths and magics, not checksums. After an error the position stays where the refused batch begins.
 public struct Batches: Sendable {
@@ -25,7 +25,7 @@ public struct Batches: Sendable {
         self.position = position
     }
 
-    /// The next batch, or nil when exactly nothing is left.
+    /// The next batch, or nil if no bytes are left.
     public mutating func next() throws(BatchesError) -> Batch? {
         let available = bytes.count - position
         guard available > 0 else { return nil }
@@ -40,7 +40,7 @@ public struct Batches: Sendable {
         }
     }
 
-    /// Refuses a length or magic that is visible and impossible even where the header is cut short.
+    /// Rejects an impossible length or magic even if the rest of the header is missing.
     private func checkBeginning(available: Int) throws(BatchesError) {
         guard available < BatchHeader.byteCount else { return }
         if available >= BatchHeader.lengthPrefixByteCount {

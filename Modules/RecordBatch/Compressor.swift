@@ -11,13 +11,13 @@ public enum SnappyFraming: Sendable {
     case raw
 }
 
-/// How hard each codec tries; nil is the library's own default.
+/// The compression level of each codec; nil means the library's default.
 public struct CompressionLevels: Equatable, Sendable {
-    /// 1 to 9.
+    /// From 1 to 9.
     public var gzip: Int32?
-    /// 1 to 12; from 3 on the slower high-compression mode.
+    /// 1 to 12. Levels from 3 up use the slower high-compression mode.
     public var lz4: Int32?
-    /// Negative for speed, up to 22.
+    /// Up to 22. Negative levels favour speed.
     public var zstd: Int32?
 
     public init(gzip: Int32? = nil, lz4: Int32? = nil, zstd: Int32? = nil) {
@@ -27,12 +27,13 @@ public struct CompressionLevels: Equatable, Sendable {
     }
 }
 
-/// Compresses records as Kafka clients expect them. Keeps contexts: have one per shard, used by one thread at a time.
+/// Compresses records as Kafka clients expect them. It reuses codec contexts and is not thread-safe: keep one per
+/// shard.
 @safe public final class Compressor {
     public let levels: CompressionLevels
     public let snappyFraming: SnappyFraming
     private let output = GrowableBytes()
-    /// Contexts of the libraries, made when first needed, freed with this object and used by nobody else.
+    /// The libraries' contexts, created on first use and owned exclusively by this object.
     private var deflateStream: UnsafeMutablePointer<z_stream>?
     private var zstdContext: OpaquePointer?
 
@@ -49,7 +50,7 @@ public struct CompressionLevels: Equatable, Sendable {
         unsafe ZSTD_freeCCtx(zstdContext)
     }
 
-    /// `bytes` as `codec` writes them, in memory of their own; for `.none` the bytes themselves.
+    /// Compresses `bytes` into a new allocation. For `.none`, returns `bytes` unchanged.
     ///
     /// - Precondition: fewer than 2^31 bytes, the most a batch can hold.
     public func compress(_ bytes: SharedBytes, codec: Codec) -> SharedBytes {
@@ -124,7 +125,7 @@ public struct CompressionLevels: Equatable, Sendable {
         output.advance(count)
     }
 
-    /// Blocks are independent because Java's reader takes no others; the content size is left out for old readers.
+    /// Blocks are independent because the Java client reads no others. The content size is omitted for old clients.
     private func compressLZ4(_ input: UnsafeRawBufferPointer) {
         var preferences = LZ4F_preferences_t()
         preferences.frameInfo.blockSizeID = LZ4F_max64KB

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How far compressed bytes may grow. Output beyond the limit is refused as soon as it appears, never allocated first.
+/// Limits the size of decompressed data. Decompression stops at the limit, without allocating memory for the excess.
 ///
-/// Only memory is a reason: an honest batch of records that are nearly alike shrinks a thousand times, and more.
+/// The limit is on size, not on ratio: a legitimate batch of similar records can compress by a factor of 1000 or more.
 public struct DecompressionLimits: Equatable, Sendable {
-    /// Most bytes that may come out. 48 MiB: with the codec's own window the whole stays below 64 MiB.
+    /// The maximum decompressed size. The default of 48 MiB keeps the total, with the codec's window, below 64 MiB.
     public var outputBytesMax: Int
 
     public init(outputBytesMax: Int = 48 << 20) {
@@ -13,16 +13,16 @@ public struct DecompressionLimits: Equatable, Sendable {
     }
 
     public static let standard = DecompressionLimits()
-    /// For batches of our own logs, which were validated when they came: only the format bounds what comes out.
+    /// For batches in our own logs, which were validated when produced. Only the format limits their size.
     public static let stored = DecompressionLimits(outputBytesMax: Int(Int32.max))
 }
 
-/// Why compressed bytes were not expanded.
+/// Why decompression failed.
 public enum DecompressionRefusal: Error, Equatable, Sendable {
-    /// The bytes are not what the codec writes, or end early.
+    /// The bytes are not valid for the codec, or are truncated.
     case corrupt(Codec)
-    /// More than `outputBytesMax` bytes would come out of `inputByteCount`.
+    /// The `inputByteCount` bytes would decompress to more than `outputBytesMax`.
     case tooLarge(Codec, inputByteCount: Int, outputBytesMax: Int)
-    /// Well-formed bytes follow the end of the compressed data.
+    /// The compressed data is valid, but extra bytes follow it.
     case trailingBytes(Codec, count: Int)
 }

@@ -10,7 +10,8 @@ extension Decompressor {
     func expandGzip(_ input: UnsafeRawBufferPointer, limit: Int) throws(DecompressionRefusal) {
         let stream = unsafe readyInflateStream()
         let inputCount = input.count
-        // zlib counts in 32 bits and a batch's length has 31. It takes the input as mutable but only reads it.
+        // zlib's 32-bit counters hold any batch, whose length has 31 bits. zlib takes the input as mutable but only
+        // reads it.
         unsafe stream.pointee.next_in = UnsafeMutablePointer(
             mutating: input.baseAddress?.assumingMemoryBound(to: UInt8.self))
         unsafe stream.pointee.avail_in = UInt32(input.count)

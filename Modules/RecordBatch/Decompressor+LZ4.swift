@@ -26,7 +26,7 @@ extension Decompressor {
                 isComplete = true
                 break
             }
-            // Neither bytes in nor bytes out: the frame ends early.
+            // Nothing was consumed or produced, so the frame is truncated.
             guard read > 0 || written > 0 else { throw .corrupt(.lz4) }
         }
         guard output.count <= limit else {
@@ -44,8 +44,8 @@ extension Decompressor {
         return unsafe lz4Context
     }
 
-    /// A context that stopped inside a frame is not used again: its reset (lz4 1.9.4) keeps how many bytes that frame
-    /// still owed, and the next frame that does not tell its size would be called wrong.
+    /// A context that stopped inside a frame cannot be reused. In lz4 1.9.4, a reset keeps that frame's remaining size,
+    /// so the next frame without a content size would be reported as corrupt.
     private func discardLZ4Context() {
         unsafe LZ4F_freeDecompressionContext(lz4Context)
         unsafe lz4Context = nil

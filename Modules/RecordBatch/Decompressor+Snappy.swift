@@ -2,13 +2,13 @@
 
 internal import CCompression
 
-/// The framing that snappy-java puts around snappy blocks, and every Kafka client reads: eight bytes of magic, version and
-/// oldest compatible version, then blocks with a big-endian 32-bit length before each.
+/// The framing that snappy-java puts around snappy blocks, and every Kafka client reads: eight bytes of magic, version
+/// and oldest compatible version, then blocks with a big-endian 32-bit length before each.
 enum XerialFraming {
     static let magic: [UInt8] = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]
     static let version: Int32 = 1
     static let headerByteCount = 16
-    /// What snappy-java puts into a block.
+    /// The uncompressed block size that snappy-java uses.
     static let blockByteCount = 32 << 10
 
     static func matches(_ input: UnsafeRawBufferPointer) -> Bool {
@@ -17,7 +17,7 @@ enum XerialFraming {
 }
 
 extension Decompressor {
-    /// Expands Java's blocks, or one raw block.
+    /// Decompresses xerial-framed blocks, or one raw block.
     func expandSnappy(_ input: UnsafeRawBufferPointer, limit: Int) throws(DecompressionRefusal) {
         guard unsafe XerialFraming.matches(input) else {
             return try unsafe expandSnappyBlock(input, inputByteCount: input.count, limit: limit)
@@ -35,8 +35,8 @@ extension Decompressor {
         }
     }
 
-    /// A block begins with the size it claims to have. Memory grows by it only after a pass over the block has proved
-    /// the claim; where there is room already, expanding proves it.
+    /// A block begins with its claimed uncompressed size. The buffer grows only after a validation pass has confirmed
+    /// that size. If the buffer is already large enough, decompression itself checks it.
     private func expandSnappyBlock(
         _ block: UnsafeRawBufferPointer, inputByteCount: Int, limit: Int
     ) throws(DecompressionRefusal) {
@@ -55,7 +55,7 @@ extension Decompressor {
             }
             output.reserve(max(claimed, min(output.capacity, limit - output.count)))
         }
-        // Some address is needed even where nothing comes out.
+        // snappy needs a non-null address even for empty output.
         output.reserve(1)
         let target = unsafe output.spare.baseAddress?.assumingMemoryBound(to: CChar.self)
         guard unsafe snappy_uncompress(source, block.count, target, &claimed) == SNAPPY_OK else {

@@ -3,8 +3,8 @@
 internal import CCompression
 
 extension Decompressor {
-    /// Expands zstd frames that fill the input, in one call: the output itself is the window, so that a frame that
-    /// claims a window of 128 MiB costs no memory for it.
+    /// Decompresses the zstd frames that fill the input, in one call. The output buffer serves as the window, so a
+    /// frame that claims a 128 MiB window costs no extra memory.
     func expandZstd(_ input: UnsafeRawBufferPointer, limit: Int) throws(DecompressionRefusal) {
         let bound = try unsafe ZstdFrames.outputBytesMax(input, limit: limit)
         output.reserve(max(1, bound))
@@ -16,7 +16,7 @@ extension Decompressor {
         let count = unsafe ZSTD_decompressDCtx(
             zstdContext, output.spare.baseAddress, room, input.baseAddress, input.count)
         guard ZSTD_isError(count) == 0 else {
-            // Errors are the code's negative.
+            // zstd returns an error as the negated error code.
             guard 0 &- count == UInt(ZSTD_error_dstSize_tooSmall.rawValue) else { throw .corrupt(.zstd) }
             guard bound >= limit else { throw .corrupt(.zstd) }
             throw .tooLarge(.zstd, inputByteCount: input.count, outputBytesMax: limit)
@@ -25,12 +25,12 @@ extension Decompressor {
     }
 }
 
-/// The outline of zstd frames (RFC 8878, section 3.1): enough to know how much the blocks that arrived can become.
+/// Parses just enough of zstd frames (RFC 8878, section 3.1) to bound their decompressed size.
 enum ZstdFrames {
     static let blockByteCountMax = 128 << 10
 
-    /// Most bytes the frames in `input` can become, at most `limit`. Counts blocks; the frame's own claim can only
-    /// lower it.
+    /// An upper bound on the decompressed size of `input`, capped at `limit`. It is computed from the blocks; the size
+    /// that a frame claims can only lower it.
     static func outputBytesMax(_ input: UnsafeRawBufferPointer, limit: Int) throws(DecompressionRefusal) -> Int {
         var position = 0
         var total = 0
@@ -50,7 +50,7 @@ enum ZstdFrames {
         return total
     }
 
-    /// Steps over the frame at `position`; what comes back is the most it can become.
+    /// Skips the frame at `position` and returns an upper bound on its decompressed size.
     private static func frame(
         _ input: UnsafeRawBufferPointer, at position: inout Int
     ) throws(DecompressionRefusal) -> Int {
@@ -92,7 +92,7 @@ enum ZstdFrames {
         guard byteCount > 0 else { return .max }
         let value = try unsafe load(input, at: position, byteCount: byteCount)
         position += byteCount
-        // Two bytes count from 256, because one byte reaches to 255.
+        // A two-byte size is stored minus 256, because one byte already covers 0 to 255.
         return Int(clamping: byteCount == 2 ? value + 256 : value)
     }
 

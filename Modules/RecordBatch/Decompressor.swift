@@ -3,15 +3,15 @@
 internal import CCompression
 public import Primitives
 
-/// Expands what a codec wrote, within limits. Keeps contexts and a block of memory: have one per shard, used by one
-/// thread at a time.
+/// Decompresses records within limits. It reuses codec contexts and a buffer and is not thread-safe: keep one per
+/// shard.
 @safe public final class Decompressor {
     public let limits: DecompressionLimits
-    /// Memory kept between calls; what a larger batch needed goes back to the system when it is done.
+    /// The largest buffer kept between calls. A larger one is freed once its batch is done.
     static let retainedByteCountMax = 1 << 20
 
     let output = GrowableBytes()
-    /// Contexts of the libraries, made when first needed, freed with this object and used by nobody else.
+    /// The libraries' contexts, created on first use and owned exclusively by this object.
     var inflateStream: UnsafeMutablePointer<z_stream>?
     var lz4Context: OpaquePointer?
     var zstdContext: OpaquePointer?
@@ -24,7 +24,7 @@ public import Primitives
         unsafe ZSTD_freeDCtx(zstdContext)
     }
 
-    /// The bytes that `codec` wrote into `bytes`, in memory of their own; for `.none` the bytes themselves.
+    /// Decompresses `bytes` into a new allocation. For `.none`, returns `bytes` unchanged.
     ///
     /// Snappy is read in both framings: Java's blocks and a single raw block.
     public func decompress(_ bytes: SharedBytes, codec: Codec) throws(DecompressionRefusal) -> SharedBytes {
@@ -33,7 +33,7 @@ public import Primitives
         return output.take()
     }
 
-    /// Expands into `expanded`.
+    /// Decompresses into the internal buffer, which `expanded` then exposes.
     func expand(_ bytes: SharedBytes, codec: Codec) throws(DecompressionRefusal) {
         output.clear()
         let limit = limits.outputBytesMax
@@ -53,7 +53,7 @@ public import Primitives
         }
     }
 
-    /// What the last `expand` made; valid until the next call of this object.
+    /// The output of the last `expand`; valid until the next call on this object.
     var expanded: UnsafeRawBufferPointer { unsafe output.filled }
 
     func releaseExcess() { output.release(above: Self.retainedByteCountMax) }

@@ -8,8 +8,8 @@ public enum TransactionOutcome: Int16, Sendable {
     case committed = 1
 }
 
-/// The control record that ends a transaction (KIP-98). Key: version and type, 16 bits each. Value: version, 16 bits, and
-/// coordinator epoch, 32 bits. Readers take later versions with fields after these.
+/// The control record that ends a transaction (KIP-98). The key is a 16-bit version and a 16-bit type. The value is a
+/// 16-bit version and a 32-bit coordinator epoch. Later versions with additional fields are accepted.
 public struct EndTransactionMarker: Equatable, Sendable {
     public let outcome: TransactionOutcome
     public let coordinatorEpoch: Int32
@@ -21,7 +21,7 @@ public struct EndTransactionMarker: Equatable, Sendable {
         self.coordinatorEpoch = coordinatorEpoch
     }
 
-    /// Reads a record of a control batch; nil when its type is another one, which readers pass over.
+    /// Parses a control record. Returns nil for other types of control record, which readers skip.
     public init?(_ record: Record) throws(DecodeError) {
         guard let key = record.key else { throw DecodeError(.unexpectedNull, at: 0) }
         var reader = ByteReader(key)
@@ -35,7 +35,8 @@ public struct EndTransactionMarker: Equatable, Sendable {
         self.init(outcome: outcome, coordinatorEpoch: try reader.readInt32())
     }
 
-    /// Reads a control batch; nil when compaction has emptied it, or it is of a kind that ends no transaction.
+    /// Parses a control batch. Returns nil if compaction has emptied it, it is malformed, or it is not a transaction
+    /// marker.
     public init?(_ batch: Batch) {
         do throws(RecordsError) {
             var records = try Records(batch, using: Decompressor())

@@ -5,12 +5,12 @@ internal import Primitives
 
 /// Heap bytes that grow while a decoder fills them, without ever holding an old and a new block at once.
 @safe final class GrowableBytes {
-    // Invariant: `base` is null or `capacity` bytes of ours, the first `count` of which are initialized.
+    // Invariant: `base` is null or points to `capacity` bytes owned by this object; the first `count` are initialized.
     private var base: UnsafeMutableRawPointer?
     private(set) var capacity = 0
     private(set) var count = 0
 
-    /// First block: large enough for a usual batch.
+    /// The initial capacity, large enough for a typical batch.
     private static let firstByteCount = 64 << 10
 
     deinit { unsafe myelin_memory_free(base) }
@@ -19,7 +19,7 @@ internal import Primitives
 
     func clear() { count = 0 }
 
-    /// The unfilled rest of the block. Whoever writes `n` bytes from its start on calls `advance(n)`.
+    /// The unfilled rest of the block. After writing `n` bytes at its start, the caller must call `advance(n)`.
     var spare: UnsafeMutableRawBufferPointer {
         unsafe UnsafeMutableRawBufferPointer(start: base.map { unsafe $0 + count }, count: capacity - count)
     }
@@ -42,13 +42,13 @@ internal import Primitives
         if capacity - count < byteCount { resize(to: count + byteCount) }
     }
 
-    /// Puts a big-endian number over bytes written before.
+    /// Overwrites earlier bytes with a big-endian integer.
     func overwrite(_ value: Int32, at position: Int) {
         precondition(position >= 0 && position <= count - 4, "4 bytes at \(position) of \(count)")
         unsafe base.unsafelyUnwrapped.storeBytes(of: value.bigEndian, toByteOffset: position, as: Int32.self)
     }
 
-    /// Gives memory beyond `limit` back; the contents are gone.
+    /// Frees the block and discards its contents if the capacity exceeds `limit`.
     func release(above limit: Int) {
         guard capacity > limit else { return }
         count = 0
@@ -57,7 +57,7 @@ internal import Primitives
         capacity = 0
     }
 
-    /// Hands the filled bytes over, in a block of just their size, and begins anew.
+    /// Returns the filled bytes in a block shrunk to fit, and leaves this buffer empty.
     func take() -> SharedBytes {
         guard count > 0 else { return .empty }
         resize(to: count)
@@ -78,7 +78,7 @@ internal import Primitives
     }
 }
 
-/// Frees a block with its last user.
+/// Frees a block when the last reference to it is released.
 @safe private final class HeapBlock {
     private let base: UnsafeMutableRawPointer?
     init(_ base: UnsafeMutableRawPointer?) { unsafe self.base = unsafe base }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What the walk over a batch's records collects.
+/// Statistics collected while walking a batch's records.
 struct RecordExtremes {
     /// How many records were walked.
     var count = 0
     var earliestDelta = Int64.max
     var latestDelta = Int64.min
-    /// The first record that has `latestDelta`.
+    /// The index of the first record with `latestDelta`.
     var latestIndex = 0
     var allHaveKeys = true
 
@@ -21,11 +21,12 @@ struct RecordExtremes {
     }
 }
 
-/// The hot loop of the broker: steps over records as nearly all are and stops at the first that is not.
+/// The broker's hot loop: a fast path that skips ordinary records and stops at the first unusual one.
 ///
-/// Ordinary are lengths below 8 KiB, at most 63 headers and a time within 17 minutes of the batch's first. It only ever
-/// accepts: what it does not step over, right or wrong, `RecordCursor` judges. Eight bytes are loaded at a time and
-/// varints shifted out of them; no load begins behind a record's end, and eight bytes follow each record's end.
+/// A record is ordinary if its lengths are below 8 KiB, it has at most 63 headers, and its timestamp is within 17
+/// minutes of the batch's base timestamp. This path never rejects a record; `RecordCursor` checks every record that it
+/// stops at. It loads eight bytes at a time and shifts varints out of them. That is safe because no load begins past a
+/// record's end, and at least eight bytes follow the end of each record it examines.
 @safe struct OrdinaryRecords {
     // Invariant: `position` ≤ `end`, in one buffer that the creator keeps alive while it uses this.
     private(set) var position: UnsafeRawPointer
@@ -36,7 +37,7 @@ struct RecordExtremes {
         unsafe self.end = end
     }
 
-    /// Walks on until `count` records are in `extremes` or one is not ordinary.
+    /// Continues until `extremes` has counted `count` records or a record is not ordinary.
     @inline(never)
     mutating func walk(upTo count: Int, into extremes: inout RecordExtremes) {
         var found = extremes
@@ -110,10 +111,10 @@ struct RecordExtremes {
     }
 }
 
-/// Eight bytes, the first lowest, from which varints are shifted out.
+/// Eight bytes in little-endian order, from which varints are shifted out.
 private struct Word {
     private var bits: UInt64
-    /// Bytes shifted out.
+    /// The number of bytes shifted out so far.
     private(set) var byteCount = 0
 
     @inline(__always)
@@ -138,7 +139,7 @@ private struct Word {
         return value & 0x7f | value >> 1 & 0x3f80
     }
 
-    /// A varint of at most three bytes, out of zigzag; nil for a longer one.
+    /// A zigzag-decoded varint of at most three bytes; nil for a longer one.
     @inline(__always)
     mutating func timestamp() -> Int64? {
         let value = bits

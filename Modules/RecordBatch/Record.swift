@@ -16,7 +16,7 @@ public struct RecordHeader: Equatable, Sendable {
 
 /// One record, its offset and time resolved from its batch.
 public struct Record: Equatable, Sendable {
-    /// Where the record stands in the partition; in a batch not yet stored it counts from 0.
+    /// The record's offset in the partition. In a batch that is not yet stored, offsets count from 0.
     public var offset: Offset
     public var timestamp: Timestamp
     public var key: SharedBytes?

@@ -5,14 +5,14 @@ internal import Primitives
 /// Walks uncompressed records without allocating: reads lengths, skips contents.
 @safe struct RecordCursor {
     // Invariant: `start` ≤ `position` ≤ `end`, all in one buffer that the creator keeps alive while it uses the cursor.
-    // Each load is behind a comparison with `end` or with a record end that was itself compared with `end`.
+    // Every load follows a comparison with `end`, or with a record end that was itself compared with `end`.
     private let start: UnsafeRawPointer
     private let end: UnsafeRawPointer
     private var position: UnsafeRawPointer
 
     /// - Precondition: the bytes stay valid and unchanged for as long as the cursor is used.
     @unsafe init(_ bytes: UnsafeRawBufferPointer) {
-        // Without bytes any address will do: nothing is loaded from it.
+        // For an empty buffer any address will do, because nothing is loaded from it.
         unsafe start = bytes.baseAddress ?? UnsafeRawPointer(bitPattern: 1).unsafelyUnwrapped
         unsafe end = start + bytes.count
         unsafe position = start
@@ -21,7 +21,7 @@ internal import Primitives
     var offset: Int { unsafe position - start }
     var remaining: Int { unsafe end - position }
 
-    /// What the checks of a batch need to know of a record.
+    /// The fields of a record that batch validation needs.
     struct Summary {
         let timestampDelta: Int64
         let offsetDelta: Int64
@@ -43,7 +43,7 @@ internal import Primitives
         guard length <= remaining else { throw .truncated }
         let recordEnd = unsafe position + length
         guard length > 0 else { throw .fieldTooLong }
-        unsafe position += 1  // Attributes: no bit has a meaning, and clients that set one are served.
+        unsafe position += 1  // The attributes byte is unused, so any value is accepted.
         let timestampDelta = try unsafe readVarint(before: recordEnd, byteCountMax: 10, orElse: .fieldTooLong)
         let offsetDelta = try unsafe readInt32(before: recordEnd, orElse: .fieldTooLong)
         let hasKey = try unsafe skipField(before: recordEnd)
@@ -54,7 +54,7 @@ internal import Primitives
         return Summary(timestampDelta: timestampDelta, offsetDelta: Int64(offsetDelta), hasKey: hasKey)
     }
 
-    /// Each header takes two bytes at least, so a wild count ends with the record and not later.
+    /// Each header takes at least two bytes, so even a huge count stops at the end of the record.
     private mutating func skipHeaders(_ count: Int, before limit: UnsafeRawPointer) throws(RecordDefect) {
         guard count > 0 else { throw .negativeLength }
         for _ in 0..<count {
@@ -63,7 +63,7 @@ internal import Primitives
         }
     }
 
-    /// Steps over a length and as many bytes; false for null, which is −1.
+    /// Skips a length-prefixed field. Returns false if the field is null (length −1).
     @inline(__always)
     private mutating func skipField(before limit: UnsafeRawPointer) throws(RecordDefect) -> Bool {
         let length = try unsafe readInt32(before: limit, orElse: .fieldTooLong)
@@ -108,7 +108,7 @@ internal import Primitives
         before limit: UnsafeRawPointer, byteCountMax: Int, orElse defect: RecordDefect
     ) throws(RecordDefect) -> Int64 {
         var value: UInt64 = 0
-        // What the last byte may hold: 32 bits leave 4 after four bytes, 64 bits leave 1 after nine.
+        // The last byte holds the remaining bits: 4 of 32 after four bytes, or 1 of 64 after nine.
         let lastByteMax: UInt64 = byteCountMax == 5 ? 0x0f : 0x01
         for index in 0..<byteCountMax {
             guard unsafe position < limit else { throw defect }

@@ -7,7 +7,7 @@ struct RecordWalk {
     let header: BatchHeader
     let rules: BatchRules
 
-    /// What the walk found out.
+    /// The latest timestamp in the batch, and the offset delta of the first record that has it.
     struct Times {
         let max: Timestamp
         let maxOffsetDelta: Int32
@@ -15,7 +15,7 @@ struct RecordWalk {
 
     /// Checks all records in `bytes`, which are uncompressed.
     ///
-    /// Only the extremes are collected; which records broke a rule is looked up afterwards, rarely.
+    /// The first pass collects only extremes. In the rare case that they break a rule, a second pass finds the records.
     func check(_ bytes: UnsafeRawBufferPointer) throws(BatchRefusal) -> Times {
         var cursor = unsafe RecordCursor(bytes)
         var extremes = RecordExtremes()
@@ -75,10 +75,10 @@ struct RecordWalk {
         throw .refusedRecords(indexes: indexes.count <= namedCountMax ? indexes : [], first: first)
     }
 
-    /// An answer spends about eight bytes on a record that it names.
+    /// The most records that a refusal lists. Each takes about eight bytes in the response.
     private var namedCountMax: Int { header.totalByteCount / 8 }
 
-    /// A record without a time (−1) breaks no bound.
+    /// A record without a timestamp (−1) is always in range.
     private func refusal(of record: RecordCursor.Summary, _ timestamp: Timestamp, index: Int) -> RecordRefusal? {
         if rules.requiresKeys, !record.hasKey { return .missingKey(index: index) }
         let isInRange = timestamp >= rules.earliestTimestamp && timestamp <= rules.latestTimestamp

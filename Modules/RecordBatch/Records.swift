@@ -10,10 +10,10 @@ public enum RecordsError: Error, Equatable, Sendable {
     case malformed(DecodeError)
 }
 
-/// Reads the records of one batch, keys and values sharing memory: the batch's own, or, where it was compressed, that of
-/// the expanded records.
+/// Reads the records of one batch. Keys and values share the memory of the batch, or of its decompressed records.
 ///
-/// Trusts no length and no count. Does not check the checksum, and takes gaps between offsets: compaction leaves them.
+/// Every length and count is checked, but the checksum is not. Gaps between offsets are accepted, because compaction
+/// leaves them.
 public struct Records: Sendable {
     public let header: BatchHeader
     private var reader: ByteReader
@@ -28,9 +28,9 @@ public struct Records: Sendable {
         } catch { throw .undecompressible(error) }
     }
 
-    /// The next record, or nil after as many as the header counts.
+    /// The next record, or nil once the header's record count is reached.
     ///
-    /// - Throws: `.malformed`; what came before stands, nothing more can be read.
+    /// - Throws: `.malformed`. Records already returned remain valid, but no more can be read.
     public mutating func next() throws(RecordsError) -> Record? {
         do throws(DecodeError) {
             guard remainingCount > 0 else {
@@ -42,7 +42,7 @@ public struct Records: Sendable {
         } catch { throw .malformed(error) }
     }
 
-    /// All records that are left. Reserves nothing by the header's count.
+    /// All remaining records. The header's count is untrusted, so no capacity is reserved for it.
     public mutating func remaining() throws(RecordsError) -> [Record] {
         var records: [Record] = []
         while let record = try next() { records.append(record) }
@@ -54,7 +54,7 @@ public struct Records: Sendable {
         let begin = reader.position
         var fields = ByteReader(try reader.readBytes(count: length))
         do throws(DecodeError) {
-            try fields.skip(1)  // Attributes: no bit has a meaning.
+            try fields.skip(1)  // The attributes byte is unused.
             let timestamp = try readTimestamp(&fields)
             let offset = try readOffset(&fields)
             let key = try Self.readNullable(&fields)

@@ -2,23 +2,23 @@
 
 public import Primitives
 
-/// A record as compaction looks at it: what decides whether it stays, and the bytes to copy if it does.
+/// A record as compaction sees it: the fields that decide whether it is kept, and the bytes to copy if it is.
 public struct StoredRecord: Sendable {
     public let offset: Offset
     public let key: SharedBytes?
     /// False for a tombstone.
     public let hasValue: Bool
-    /// Less the batch's base timestamp, whoever stamped the batch.
+    /// The encoded delta from the batch's base timestamp, regardless of the batch's timestamp type.
     let timestampDelta: Int64
-    /// From the length on.
+    /// The whole encoded record, including its length.
     let bytes: SharedBytes
-    /// From the offset delta on.
+    /// The encoded record from the offset delta to its end.
     let afterTimestamp: SharedBytes
 }
 
 /// Reads the records of one stored batch without reading their headers or values, for compaction.
 ///
-/// Trusts no length and no count. Does not check the checksum, and takes gaps between offsets.
+/// Every length and count is checked, but the checksum is not. Gaps between offsets are accepted.
 public struct StoredRecords: Sendable {
     public let header: BatchHeader
     private let bytes: SharedBytes
@@ -35,7 +35,7 @@ public struct StoredRecords: Sendable {
         reader = ByteReader(bytes)
     }
 
-    /// The next record, or nil after as many as the header counts.
+    /// The next record, or nil once the header's record count is reached.
     public mutating func next() throws(RecordsError) -> StoredRecord? {
         do throws(DecodeError) {
             guard remainingCount > 0 else {
@@ -52,7 +52,7 @@ public struct StoredRecords: Sendable {
         let length = Int(try reader.readVarint32())
         let content = try reader.readBytes(count: length)
         var fields = ByteReader(content)
-        try fields.skip(1)  // Attributes: no bit has a meaning.
+        try fields.skip(1)  // The attributes byte is unused.
         let timestampDelta = try fields.readVarint64()
         let afterTimestamp = content.slice(from: fields.position, count: content.count - fields.position)
         let offsetDelta = try fields.readVarint32()
