@@ -3,11 +3,11 @@
 internal import Primitives
 internal import RecordBatch
 
-/// Decides, batch by batch in the order of the log, what a pass keeps: Kafka's rules (KIP-98, KIP-534).
+/// Decides which records a compaction pass keeps, batch by batch in log order, by Kafka's rules (KIP-98, KIP-534).
 struct BatchRetention: Sendable {
-    /// The last offset of each key among the records that the pass has met.
+    /// The latest offset of each key among the records that the pass has mapped.
     let map: OffsetMap
-    /// Records behind it are newer than the map and stay.
+    /// The last offset that the map covers. Later records are always kept.
     let lastMapped: Offset
     /// When the pass began.
     let now: Timestamp
@@ -16,14 +16,14 @@ struct BatchRetention: Sendable {
     var transactions: CleanedTransactions
 
     enum Verdict {
-        /// As it is.
+        /// Keep the batch unchanged.
         case keep
         case replace(Batch)
-        /// All its records go and nothing has to be remembered.
+        /// Remove the batch entirely: no record survives and no producer state depends on it.
         case drop
     }
 
-    /// - Throws: `.unreadable` when a batch whose checksum holds cannot be taken apart.
+    /// - Throws: `.unreadable` if a batch has a valid checksum but its records cannot be parsed.
     mutating func verdict(
         on batch: Batch, with codecs: CompactionCodecs, counting counts: inout CompactionCounts
     ) throws(CompactionFault) -> Verdict {
@@ -43,7 +43,8 @@ struct BatchRetention: Sendable {
         } catch { throw .unreadable(header.baseOffset) }
     }
 
-    /// A marker goes when no batch of its transaction is left and readers had `delete.retention.ms` to see it.
+    /// A marker is removed once no batch of its transaction is left and consumers have had `delete.retention.ms` to see
+    /// it.
     private mutating func judgeMarker(
         _ batch: Batch, with codecs: CompactionCodecs
     ) throws(RecordsError) -> Verdict {
@@ -79,12 +80,13 @@ struct BatchRetention: Sendable {
             hasTombstone = hasTombstone || !record.hasValue && record.offset <= lastMapped
         }
         guard !kept.isEmpty else { return emptiedOrDropped(batch) }
-        // The horizon is that of all tombstones in the batch: none may begin to go before a pass has removed what it hides.
+        // The horizon applies to every tombstone in the batch. Set it only when the whole batch is mapped, so that no
+        // tombstone expires before a pass has removed the records that it deletes.
         let isMapped = header.lastOffset <= lastMapped
         let horizon = hasTombstone && isMapped && header.deleteHorizon == nil ? newHorizon : nil
         guard kept.count < Int(header.recordCount) || horizon != nil else { return .keep }
         if let rewritten = Self.rewrite(header, kept, horizon, codecs) { return .replace(rewritten) }
-        // Times that cannot be told from the horizon: such a tombstone is kept for ever.
+        // A timestamp's distance from the horizon overflows, so no horizon is set and the tombstone is kept forever.
         return Self.rewrite(header, kept, nil, codecs).map { .replace($0) } ?? .keep
     }
 
@@ -98,8 +100,8 @@ struct BatchRetention: Sendable {
         return rewriter.build(using: codecs.compressor)
     }
 
-    /// The newest of its key, and not a tombstone that was visible for long enough. Records without a key, from before the
-    /// topic was compacted, have nothing to be the newest of.
+    /// A record is kept if it is the latest for its key and not an expired tombstone. Records without a key, written
+    /// before the topic was compacted, are dropped.
     private func isKept(_ record: StoredRecord, in header: BatchHeader) -> Bool {
         guard record.offset <= lastMapped else { return true }
         guard let key = record.key else { return false }
@@ -115,7 +117,7 @@ struct BatchRetention: Sendable {
         return batch.header.isEmpty ? .keep : .replace(.emptied(batch.header))
     }
 
-    /// Whether the batch alone tells the last sequence, or the epoch, of a producer that may go on.
+    /// Whether this batch is the only evidence of the last sequence, or the epoch, of a producer that may write again.
     private func isLastOfProducer(_ header: BatchHeader) -> Bool {
         guard header.hasProducer, let last = producers[header.producerID] else { return false }
         guard let offset = last.offset else { return header.isControl && header.producerEpoch == last.epoch }
@@ -125,7 +127,7 @@ struct BatchRetention: Sendable {
 
 /// Contexts that a pass reuses from batch to batch; used by one thread at a time.
 struct CompactionCodecs: @unchecked Sendable {
-    // Proof of @unchecked: a pass is a value that moves from thread to thread as a whole, and is stepped by one at a time.
+    // Proof of @unchecked: a pass moves between threads as a whole value, and only one thread steps it at a time.
     let decompressor = Decompressor(limits: .stored)
     let compressor = Compressor()
 }

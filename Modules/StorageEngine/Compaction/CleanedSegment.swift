@@ -3,24 +3,24 @@
 public import Primitives
 internal import RecordBatch
 
-/// A segment that a pass has written and made durable, and which ones it is to take the place of.
+/// A segment that a compaction pass has written and made durable, and the segments that it replaces.
 public struct CleanedSegment: Sendable {
     public let baseOffset: Offset
     public let nextOffset: Offset
     public let byteCount: Int64
-    /// Bytes of the segments it replaces.
+    /// The total size of the segments that it replaces.
     public let sourceByteCount: Int64
     let sources: [CompactionSource]
     let largestTimestamp: SegmentIndex.TimeEntry
     let firstAppend: Timestamp
     let entryCounts: Segment.EntryCounts
-    /// Aborted transactions that readers of the segment have to know of.
+    /// The aborted transactions that consumers of this segment must be told about.
     let aborted: [AbortedTransaction]
-    /// Of the log when the pass began: records that were cut off since must not come back.
+    /// The log's revision when the pass began. It prevents records that were truncated since then from coming back.
     let revision: Int
 }
 
-/// Writes the files of one cleaned segment next to those that serve readers.
+/// Writes the files of one cleaned segment alongside the originals, which keep serving reads.
 struct SegmentWriter: Sendable {
     private let sources: [CompactionSource]
     private let folder: String
@@ -30,7 +30,7 @@ struct SegmentWriter: Sendable {
     private var pieces: [SharedBytes] = []
     private var pieceByteCount: Int64 = 0
     private var gap: (offsets: Range<Offset>, epoch: LeaderEpoch)?
-    /// Every batch of a single source was kept as it was.
+    /// Whether the output is identical to its single source segment.
     private(set) var isCopy: Bool
 
     private static let writeByteCount = 1 << 20
@@ -53,9 +53,9 @@ struct SegmentWriter: Sendable {
         try add(batch, on: disk)
     }
 
-    /// Leaves out a batch: what stands for its offsets is written before the next batch that stays.
+    /// Omits a batch. A filler that covers its offsets is written before the next batch that is kept.
     mutating func drop(_ header: BatchHeader, on disk: any Disk) throws(CompactionFault) {
-        // A filler alone, between batches that stay, comes out as it was.
+        // A single filler between kept batches is written out unchanged.
         isCopy = isCopy && header.isFiller && gap == nil
         let (end, epoch) = (header.nextOffset, header.partitionLeaderEpoch)
         if let open = gap, open.epoch == epoch, end.distance(from: open.offsets.lowerBound) <= Int64(Int32.max) {
@@ -100,8 +100,8 @@ struct SegmentWriter: Sendable {
         return file
     }
 
-    /// Ends the segment durably. What is left out behind its last batch gets its filler, so that it ends where its
-    /// sources did.
+    /// Finishes the segment and makes it durable. A final filler covers any batches dropped at the end, so that the
+    /// segment ends at the same offset as its sources.
     mutating func finish(
         aborted: [AbortedTransaction], revision: Int, on disk: any Disk
     ) throws(CompactionFault) -> CleanedSegment {
@@ -140,7 +140,7 @@ struct SegmentWriter: Sendable {
         file = nil
     }
 
-    /// Closes and removes what was written, as far as the disk lets us; recovery removes the rest.
+    /// Closes and removes the files written so far. Recovery removes any that cannot be removed now.
     mutating func abandon(on disk: any Disk) {
         close(on: disk)
         for suffix in LogFiles.cleanedSuffixes where disk.exists(path(suffix)) {

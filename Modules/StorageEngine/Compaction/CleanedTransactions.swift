@@ -3,28 +3,29 @@
 internal import Primitives
 internal import RecordBatch
 
-/// Follows the transactions of a log while a pass goes through it, so that it knows which batches were aborted and which
-/// markers still end something.
+/// Tracks transactions during a compaction pass, to tell which batches were aborted and which markers still have
+/// batches before them.
 ///
-/// All transactions that it sees have ended, since a pass ends at the last stable offset; their markers may lie behind it.
+/// Every transaction seen here has ended, because a pass stops at the last stable offset. Its marker may lie beyond the
+/// end of the pass.
 struct CleanedTransactions: Sendable {
-    /// In the order they began, and how many of them have so far.
+    /// The aborted transactions, ordered by first offset. The pass has reached the first `begunCount` of them.
     private let aborted: [AbortedTransaction]
     private var begunCount = 0
-    /// Aborted ones that have begun and whose marker has not come, and whether a batch of theirs was met.
+    /// Aborted transactions that have begun but whose marker is still ahead, and whether one of their batches was seen.
     private var ongoingAborted: [ProducerID: (transaction: AbortedTransaction, hasBatch: Bool)] = [:]
-    /// Producers with batches since their last marker that were not aborted.
+    /// Producers that have written non-aborted transactional batches since their last marker.
     private var ongoingCommitted: Set<ProducerID> = []
-    /// Aborted transactions of which batches are left, or were until this pass: readers have to know of them.
+    /// Aborted transactions that still had batches when this pass began. Consumers must still be told about them.
     private(set) var retained: [AbortedTransaction] = []
 
-    /// - Parameter start: Where the pass begins to look: of what ended before it no marker will come.
+    /// - Parameter start: The first offset that the pass reads. Transactions that ended earlier are ignored.
     init(aborted: [AbortedTransaction], from start: Offset) {
         self.aborted = aborted.filter { $0.lastOffset >= start }
             .sorted { ($0.firstOffset, $0.lastOffset) < ($1.firstOffset, $1.lastOffset) }
     }
 
-    /// Takes note of a batch of records; whether its transaction was aborted.
+    /// Records a data batch and returns whether its transaction was aborted.
     mutating func isAborted(_ header: BatchHeader) -> Bool {
         begin(upTo: header.lastOffset)
         guard header.isTransactional else { return false }
@@ -36,10 +37,10 @@ struct CleanedTransactions: Sendable {
         return true
     }
 
-    /// Takes note of a marker; whether no batch of its transaction was met.
+    /// Records a marker and returns true if no batch of its transaction was seen.
     mutating func markerIsFree(_ batch: Batch, with codecs: CompactionCodecs) throws(RecordsError) -> Bool {
         begin(upTo: batch.header.lastOffset)
-        // Emptied by an earlier pass: it ends nothing any more.
+        // An earlier pass emptied this marker, so it no longer ends a transaction.
         guard !batch.header.isEmpty else { return true }
         var records = try Records(batch, using: codecs.decompressor)
         guard let record = try records.next() else { return true }
@@ -48,18 +49,18 @@ struct CleanedTransactions: Sendable {
         switch marker?.outcome {
         case .aborted:
             guard let ended = ongoingAborted.removeValue(forKey: batch.header.producerID) else {
-                // What is left of it was emptied, and no index tells of it any more.
+                // The transaction's remaining batches were emptied, and the aborted index no longer lists it.
                 return ongoingCommitted.remove(batch.header.producerID) == nil
             }
             if ended.hasBatch { retained.append(ended.transaction) }
             return !ended.hasBatch
         case .committed: return ongoingCommitted.remove(batch.header.producerID) == nil
-        // A kind of control record that this version does not know: kept.
+        // Control records of an unknown type are kept.
         case nil: return false
         }
     }
 
-    /// Hands over what `retained` holds.
+    /// Returns `retained` and clears it.
     mutating func takeRetained() -> [AbortedTransaction] {
         defer { retained = [] }
         return retained

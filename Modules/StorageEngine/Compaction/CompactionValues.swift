@@ -4,22 +4,23 @@ public import Primitives
 
 /// How a compacted log is to be cleaned: settings of its topic, with Kafka's defaults.
 public struct CompactionConfiguration: Equatable, Sendable {
-    /// `min.cleanable.dirty.ratio`: share of bytes not compacted yet above which a log is compacted.
+    /// `min.cleanable.dirty.ratio`: a log is compacted when the share of uncompacted bytes exceeds this.
     public var dirtyRatioMin: Double = 0.5
     /// `min.compaction.lag.ms`: a segment with a record younger than this is left alone.
     public var lagMillisecondsMin: Int64 = 0
-    /// `max.compaction.lag.ms`: a log with a record older than this that was not compacted yet is compacted at any ratio.
+    /// `max.compaction.lag.ms`: an uncompacted record older than this triggers compaction regardless of the dirty
+    /// ratio.
     public var lagMillisecondsMax: Int64 = .max
-    /// `delete.retention.ms`: how long a tombstone can be read after a pass has met it.
+    /// `delete.retention.ms`: how long a tombstone stays readable after the first pass over it.
     public var deleteRetentionMilliseconds: Int64 = 86_400_000
 
     public init() {}
 }
 
-/// What one pass may use.
+/// The memory limits of one compaction pass.
 public struct CompactionLimits: Equatable, Sendable {
-    /// Bytes of the map from keys to offsets (`log.cleaner.dedupe.buffer.size`). Kafka takes 128 MiB at the start; here it
-    /// is allocated for a pass, no larger than its records need.
+    /// The size limit of the key-to-offset map (`log.cleaner.dedupe.buffer.size`). Kafka allocates 128 MiB at startup;
+    /// here each pass allocates only as much as its records need.
     public var mapByteCountMax: Int
     /// Share of the map that is filled (`log.cleaner.io.buffer.load.factor`).
     public var mapLoadFactor: Double
@@ -30,19 +31,19 @@ public struct CompactionLimits: Equatable, Sendable {
     }
 }
 
-/// How much of a log is compacted, and whether it is time to go on.
+/// How much of a log is compacted, and whether another pass is due.
 public struct CompactionStatus: Hashable, Sendable {
-    /// First offset that no pass has met.
+    /// The first offset that has not been compacted.
     public let firstDirty: Offset
     /// First offset that no pass may touch yet.
     public let end: Offset
-    /// Bytes before `firstDirty`, whole segments.
+    /// The total size of the segments that lie entirely before `firstDirty`.
     public let cleanByteCount: Int64
-    /// Bytes from there to `end`.
+    /// The total size of the remaining segments before `end`.
     public let dirtyByteCount: Int64
-    /// A record waits longer than `max.compaction.lag.ms`.
+    /// Whether an uncompacted record is older than `max.compaction.lag.ms`.
     public let isOverdue: Bool
-    /// Something can be done and should be.
+    /// Whether there are dirty bytes and either the dirty ratio or the maximum lag is exceeded.
     public let isDue: Bool
 
     public init(
@@ -56,32 +57,32 @@ public struct CompactionStatus: Hashable, Sendable {
         self.isDue = isDue
     }
 
-    /// Between 0 and 1.
+    /// The share of dirty bytes, from 0 to 1.
     public var dirtyRatio: Double {
         let total = cleanByteCount + dirtyByteCount
         return total == 0 ? 0 : Double(dirtyByteCount) / Double(total)
     }
 }
 
-/// Why a pass over a log ended early. The log is as before it, or partly compacted; the next pass begins anew.
+/// Why a compaction pass ended early. The log is unchanged or partly compacted, and the next pass starts over.
 public enum CompactionFault: Error, Hashable, Sendable {
     case disk(DiskFault)
-    /// Bytes below the high watermark are not what was written: they have to be mended first.
+    /// Data below the high watermark is corrupt and must be repaired first.
     case damaged(LogDamage)
-    /// A batch whose checksum holds has records that do not read: some writer's bug, kept for ever.
+    /// A batch has a valid checksum but unparsable records. Its writer had a bug, and the batch is never removed.
     case unreadable(Offset)
-    /// The segment that would come out cannot be indexed: 2 GiB.
+    /// The resulting segment would exceed 2 GiB, the most that an index can address.
     case tooLarge(segment: Offset)
 }
 
-/// What a producer that the log remembers wrote last: compaction keeps the batch.
+/// The last write of a producer that the log still tracks. Compaction keeps that batch.
 struct LastOfProducer: Hashable, Sendable {
-    /// Of its last record; nil when only a marker tells its epoch.
+    /// The offset of the producer's last record; nil if its epoch is known only from a marker.
     let offset: Offset?
     let epoch: ProducerEpoch
 }
 
-/// One segment that is read for a new one.
+/// A segment that a compaction pass reads.
 struct CompactionSource: Equatable, Sendable {
     let baseOffset: Offset
     let nextOffset: Offset

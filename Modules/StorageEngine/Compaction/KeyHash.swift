@@ -2,10 +2,10 @@
 
 internal import Primitives
 
-/// 128 bits of SipHash-2-4 (Aumasson and Bernstein, 2012; its 128-bit variant), under a key that nobody outside knows.
+/// A 128-bit SipHash-2-4 (Aumasson and Bernstein, 2012) of a record key, under a secret hash key.
 ///
-/// Compaction keeps hashes instead of keys. With a secret key nobody can choose two keys that collide and so let one delete
-/// the other; by chance that happens to 10^9 keys once in 10^20 passes.
+/// Compaction stores hashes instead of keys. The secret prevents a client from choosing two colliding keys, one of
+/// which would delete the other. With 10^9 keys, an accidental collision happens once in 10^20 passes.
 struct KeyHash: Hashable, Sendable {
     let high: UInt64
     let low: UInt64

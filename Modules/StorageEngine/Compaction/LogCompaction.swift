@@ -3,25 +3,24 @@
 public import Primitives
 internal import RecordBatch
 
-/// One pass over a compacted log: reads what is new, then writes every segment afresh without what newer records made
-/// obsolete.
+/// One compaction pass: maps the keys of the dirty records, then rewrites each segment without superseded records.
 ///
-/// A value of its own: it is stepped on another thread, with that thread's disk, while the log goes on. Each segment that
-/// comes out is handed to `PartitionLog.replace`; after the last, `PartitionLog.finish` takes note of the pass. A pass
-/// whose map is full ends at the record that did not fit, and the next one goes on there. Interrupted anywhere it is begun
-/// anew: all it does twice has the same outcome.
+/// The pass is an independent value that is stepped on another thread, with that thread's disk, while the log keeps
+/// serving. The caller hands each cleaned segment to `PartitionLog.replace` and finally calls `PartitionLog.finish`. If
+/// the map fills up, the pass ends at the record that did not fit, and the next pass continues there. An interrupted
+/// pass starts over, which is safe because every step is idempotent.
 /// - SeeAlso: docs/decisions/0020-compaction.md
 public struct LogCompaction: Sendable {
     public enum Progress: Sendable {
-        /// About a mebibyte was read; there is more.
+        /// About a mebibyte was read, and more work remains.
         case working
-        /// Goes to `PartitionLog.replace` before the next step.
+        /// The caller must hand the segment to `PartitionLog.replace` before the next step.
         case cleaned(CleanedSegment)
-        /// Goes to `PartitionLog.finish`.
+        /// The caller must hand the pass to `PartitionLog.finish`.
         case finished
     }
 
-    /// Everything below is compacted when the pass has finished.
+    /// When the pass has finished, everything below this offset is compacted.
     public private(set) var end: Offset
     public private(set) var counts = CompactionCounts()
 
@@ -32,7 +31,7 @@ public struct LogCompaction: Sendable {
     private let firstDirty: Offset
     private let limits: CompactionLimits
     private let secret: KeyHash.Secret
-    /// From the first step on until all keys are in it: large, so it is made off the shard's thread.
+    /// Exists from the first step until mapping ends. It is large, so it is allocated off the shard's thread.
     private var map: OffsetMap?
     private var retention: BatchRetention?
     private let now: Timestamp
@@ -72,7 +71,7 @@ public struct LogCompaction: Sendable {
 
     private var compaction: CompactionConfiguration { configuration.compaction ?? CompactionConfiguration() }
 
-    /// Reads and writes about a mebibyte more, at least one batch. Waits for the disk.
+    /// Processes about one more mebibyte, and at least one batch. Blocks on the disk.
     public mutating func step(on disk: any Disk) throws(CompactionFault) -> Progress {
         let stop = counts.readByteCount + Int64(Self.stepByteCount)
         while counts.readByteCount < stop {
@@ -85,7 +84,7 @@ public struct LogCompaction: Sendable {
         return .working
     }
 
-    /// Gives up: closes files and removes what was not handed over.
+    /// Aborts the pass: closes its files and removes output that was not handed to the log.
     public mutating func abandon(on disk: any Disk) {
         reader?.close(on: disk)
         writer?.abandon(on: disk)
@@ -110,7 +109,7 @@ public struct LogCompaction: Sendable {
 // MARK: Mapping
 
 extension LogCompaction {
-    /// Takes the keys of one batch into the map.
+    /// Adds the keys of the next batch to the map.
     private mutating func mapNext(on disk: any Disk) throws(CompactionFault) {
         if map == nil { makeMap() }
         guard sourceNumber < sources.count else { return endMapping(at: end) }
@@ -163,7 +162,7 @@ extension LogCompaction {
             of: sources.filter { $0.baseOffset < offset }, byteCountMax: configuration.segmentByteCountMax)
     }
 
-    /// Neighbours that fit into one segment together, so that small remains do not stay many files.
+    /// Groups adjacent segments that fit into one, so that small segments are merged.
     static func groups(of sources: [CompactionSource], byteCountMax: Int64) -> [[CompactionSource]] {
         var groups: [[CompactionSource]] = []
         var byteCount: Int64 = 0
@@ -185,7 +184,7 @@ extension LogCompaction {
 // MARK: Cleaning
 
 extension LogCompaction {
-    /// Decides about one batch and copies what stays; a segment, or the end, when one is reached.
+    /// Cleans the next batch. Returns a value only when a segment is complete or the pass has finished.
     private mutating func cleanNext(on disk: any Disk) throws(CompactionFault) -> Progress? {
         guard groupNumber < groups.count else { return .finished }
         let group = groups[groupNumber]

@@ -21,7 +21,7 @@ struct OffsetMap: Sendable {
     let countMax: Int
 
     /// - Parameters:
-    ///   - countMax: Keys expected at most; fewer fit when `byteCountMax` says so.
+    ///   - countMax: The most keys expected. The map holds fewer if `byteCountMax` is too small for them.
     ///   - loadFactor: Share of the slots that may be taken (`log.cleaner.io.buffer.load.factor`).
     init(countMax expected: Int64, byteCountMax: Int, loadFactor: Double, secret: KeyHash.Secret) {
         precondition(loadFactor > 0 && loadFactor < 1, "a load factor of \(loadFactor)")
@@ -36,7 +36,7 @@ struct OffsetMap: Sendable {
     var isFull: Bool { count >= countMax }
     var byteCount: Int { slots.count * Self.slotByteCount }
 
-    /// Takes note that a record with `key` stands at `offset`, after all that were noted before.
+    /// Records `offset` as the latest offset of `key`. Calls must be in offset order.
     ///
     /// - Returns: False when the key is new and there is no room for it.
     mutating func note(_ key: SharedBytes, at offset: Offset) -> Bool {
@@ -57,7 +57,7 @@ struct OffsetMap: Sendable {
         return slot.offset < 0 ? nil : Offset(slot.offset)
     }
 
-    /// The slot of a hash, or the free one where it belongs. There always is a free one.
+    /// The slot that holds `hash`, or the free slot where it belongs. At least one slot is always free.
     private func index(of hash: KeyHash) -> Int {
         var index = Int(hash.low % UInt64(slots.count))
         while slots[index].offset >= 0, slots[index].high != hash.high || slots[index].low != hash.low {

@@ -6,9 +6,9 @@ internal import RecordBatch
 // MARK: Planning
 
 extension PartitionLog {
-    /// How much of the log is compacted; nil when its topic is not.
+    /// How much of the log is compacted; nil if its topic is not a compacted one.
     ///
-    /// Only closed segments count that lie below `bound` and are old enough for `min.compaction.lag.ms`.
+    /// Counts only closed segments that lie below `bound` and are older than `min.compaction.lag.ms`.
     /// - Parameter bound: The last stable offset.
     public func compactionStatus(at now: Timestamp, below bound: Offset) -> CompactionStatus? {
         compactionStatus(at: now, below: bound, through: .init(.max))
@@ -49,20 +49,20 @@ extension PartitionLog {
         return newest.advanced(byMilliseconds: settings.lagMillisecondsMin) <= now
     }
 
-    /// Whether closed segments wait for a checkpoint before they can be compacted: recovery must never look into a segment
-    /// while it is exchanged.
+    /// Whether closed segments need a checkpoint before they can be compacted. Only checkpointed segments are replaced,
+    /// so that recovery never scans a segment in the middle of a replacement.
     public var compactionNeedsCheckpoint: Bool {
         guard configuration.compaction != nil, segments.count > 1 else { return false }
         return segments[segments.count - 2].nextOffset > checkpointOffset
     }
 
-    /// Plans a pass over what `compactionStatus` says; nil when nothing can be done.
+    /// Plans a pass over the log's dirty segments; nil if there is nothing to compact.
     ///
     /// - Parameters:
     ///   - bound: The last stable offset.
     ///   - aborted: `abortedTransactions` from the log's start to `bound`.
-    ///   - secret: Two random numbers that nobody can foresee, for the hashes of keys.
-    /// - Throws: `.damaged` while bytes that the pass would read are not what was written.
+    ///   - secret: Two unpredictable random numbers that seed the key hash.
+    /// - Throws: `.damaged` while any data that the pass would read is known to be corrupt.
     public mutating func beginCompaction(
         at now: Timestamp, below bound: Offset, aborted: [AbortedTransaction], limits: CompactionLimits,
         secret: (UInt64, UInt64)
@@ -77,7 +77,7 @@ extension PartitionLog {
                 baseOffset: $0.baseOffset, nextOffset: $0.nextOffset, byteCount: $0.byteCount,
                 firstAppend: $0.firstAppend)
         }
-        // The pass brings their bytes from the device into the page cache: readers check what they get.
+        // The pass loads these segments from the device into the page cache, so readers must verify them again.
         for number in sources.indices { segments[number].verified = VerifiedRanges() }
         return LogCompaction(
             self, status, sources: sources, aborted: aborted, limits: limits,
@@ -88,13 +88,14 @@ extension PartitionLog {
 // MARK: Exchange
 
 extension PartitionLog {
-    /// Puts a cleaned segment in the place of its sources, durably. Reads of the old files that are under way go on
-    /// undisturbed for `file.delete.delay.ms`.
+    /// Durably replaces the source segments with a cleaned segment. Reads of the old files that are in progress can
+    /// continue for `file.delete.delay.ms`.
     ///
-    /// The checkpoint is what decides: until the one that names the new segment is durable, recovery drops the new file;
-    /// from then on it finishes the exchange. Waits for the disk: one small file and two directories' names.
-    /// - Returns: False, with the new files removed, when the log was cut or its sources went meanwhile.
-    /// - Throws: `.disk` when the log is as before; `.failed` when only opening it again can tell.
+    /// The checkpoint is the commit point. Until the checkpoint that names the new segment is durable, recovery drops
+    /// the new file; after that, recovery completes the exchange. Blocks on the disk to write one small file and to
+    /// synchronize directory entries.
+    /// - Returns: False, after removing the new files, if the log was truncated or the sources were deleted meanwhile.
+    /// - Throws: `.disk` if the log is unchanged; `.failed` if its state is unknown until it is reopened.
     public mutating func replace(
         with cleaned: CleanedSegment, at now: Timestamp, on disk: any Disk
     ) throws(LogFault) -> Bool {
@@ -129,7 +130,7 @@ extension PartitionLog {
         return true
     }
 
-    /// Takes note of a finished pass, durably; a pass over what was cut off since counts for nothing.
+    /// Durably records a finished pass. The pass is ignored if the log was truncated after it began.
     public mutating func finish(_ compaction: LogCompaction, on disk: any Disk) throws(LogFault) {
         try checkInService()
         guard compaction.revision == revision, compaction.end > cleanedOffset else { return }
@@ -141,12 +142,13 @@ extension PartitionLog {
         do throws(DiskFault) { try writeReplacing(checkpoint, on: disk) } catch { throw fault(error) }
     }
 
-    /// Whether nothing that the pass reads was cut off or trimmed since it began; else what it meets means nothing.
+    /// Whether none of the pass's input was truncated or deleted since it began. Otherwise its faults are meaningless.
     public func stillHolds(_ compaction: LogCompaction) -> Bool {
         compaction.revision == revision && segments[0].baseOffset <= compaction.begin
     }
 
-    /// Takes note of the damage that ended a pass, so that it is mended: `found` only says where it begins. Waits for the disk.
+    /// Records the damage that ended a pass, so that it gets repaired. Only the start of `found` is used. Blocks on the
+    /// disk.
     public mutating func note(_ found: LogDamage, on disk: any Disk) throws(DiskFault) {
         guard let number = segments.firstIndex(where: { $0.baseOffset == found.segment }) else { return }
         let start = RecentPositions.Place(
@@ -156,11 +158,11 @@ extension PartitionLog {
         }
     }
 
-    /// Where the sources are; nil unless all of them are as they were when the pass began.
+    /// The indexes of the source segments; nil if any of them has changed since the pass began.
     private func range(of cleaned: CleanedSegment) -> Range<Int>? {
         guard cleaned.revision == revision,
             let first = segments.firstIndex(where: { $0.baseOffset == cleaned.baseOffset }),
-            // Damage that readers met meanwhile has a place in the old file.
+            // Damage that readers found meanwhile refers to positions in the old file.
             !damages.contains(where: { $0.offsets.overlaps(cleaned.baseOffset..<cleaned.nextOffset) })
         else { return nil }
         let range = first..<first + cleaned.sources.count
@@ -177,7 +179,7 @@ extension PartitionLog {
     }
 
     private mutating func writeReplacing(_ checkpoint: LogCheckpoint, on disk: any Disk) throws(DiskFault) {
-        // One that was taken before knows the old segments only.
+        // A checkpoint captured earlier lists only the old segments.
         capturedCheckpoint = nil
         try LogFiles.replace(path(LogFiles.checkpoint), with: checkpoint.encoded, on: disk)
         try synchronizeFolder(on: disk)
@@ -186,8 +188,8 @@ extension PartitionLog {
         checkpointByteCount = checkpoint.segments.reduce(0) { $0 + $1.byteCount }
     }
 
-    /// A snapshot from before a pass tells of transactions as open whose markers the pass may have removed. Without one, who
-    /// needs the producers of that place finds them from the batches.
+    /// An old producer snapshot may list transactions as open whose markers the pass has removed. Without the snapshot,
+    /// the producer state at that offset is rebuilt from the batches.
     private mutating func removeSnapshots(before end: Offset, on disk: any Disk) throws(DiskFault) {
         for segment in segments where segment.baseOffset >= snapshotStart && segment.baseOffset < end {
             let path = path(segment, LogFiles.snapshot)
@@ -196,7 +198,8 @@ extension PartitionLog {
         snapshotStart = max(snapshotStart, end)
     }
 
-    /// Takes back the first step of an exchange whose checkpoint was not written; where it may have been, nobody knows.
+    /// Undoes the first step of an exchange whose checkpoint was not written. If the checkpoint may have been written,
+    /// the outcome is unknown and the log fails.
     private mutating func withdraw(
         _ swap: String, unless fault: DiskFault, on disk: any Disk
     ) throws(DiskFault) {
@@ -214,12 +217,13 @@ extension PartitionLog {
         for suffix in LogFiles.cleanedSuffixes {
             let path = path(LogFiles.name(cleaned.baseOffset, suffix)) + LogFiles.cleaned
             guard disk.exists(path) else { continue }
-            // What cannot be removed now is by recovery.
+            // Recovery removes any file that cannot be removed now.
             do throws(DiskFault) { try disk.remove(path) } catch { continue }
         }
     }
 
-    /// The first source's log goes before the others: recovery without a checkpoint tells by it how far this came.
+    /// The first source's log file is renamed before the others. Recovery without a checkpoint relies on that order to
+    /// tell how far the exchange got.
     private mutating func putInPlace(
         _ cleaned: CleanedSegment, from swap: String, of range: Range<Int>, at now: Timestamp, on disk: any Disk
     ) throws(DiskFault) {
@@ -248,7 +252,7 @@ extension PartitionLog {
         segment.verified.add(0..<cleaned.byteCount)
         segments.replaceSubrange(range, with: [segment])
         loadedIndexes.removeAll { bases.contains($0) }
-        // Places in the old files mean nothing in the new one.
+        // Cached positions in the old files are invalid in the new one.
         recent.forgetAll()
     }
 
@@ -272,10 +276,10 @@ extension CleanedSegment {
 }
 
 extension LogCheckpoint {
-    /// Names a cleaned segment instead of its sources; false when it does not know all of them.
+    /// Replaces the sources' entries with the cleaned segment. Returns false if the checkpoint does not list them all.
     mutating func exchange(_ cleaned: CleanedSegment) -> Bool {
         guard let first = segments.firstIndex(where: { $0.baseOffset == cleaned.baseOffset }) else {
-            // All of them may lie below its log start.
+            // The sources may all lie below the checkpoint's log start offset.
             return false
         }
         let range = first..<first + cleaned.sources.count

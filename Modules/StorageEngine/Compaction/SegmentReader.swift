@@ -3,7 +3,7 @@
 internal import Primitives
 internal import RecordBatch
 
-/// Reads the batches of one closed segment in order, each with its checksum proven. Waits for the disk.
+/// Reads the batches of one closed segment in order and verifies each checksum. Blocks on the disk.
 struct SegmentReader: Sendable {
     let source: CompactionSource
     private(set) var position: Int64 = 0
@@ -79,7 +79,7 @@ struct SegmentReader: Sendable {
         return found
     }
 
-    /// All of the rest: where the next good batch begins is for whoever mends it to find out.
+    /// Reports the whole rest of the segment as damaged. Repair finds out where the next intact batch begins.
     private func damage(_ evidence: LogDamage.Evidence) -> CompactionFault {
         .damaged(
             LogDamage(

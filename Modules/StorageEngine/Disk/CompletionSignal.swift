@@ -3,7 +3,7 @@
 import CShims
 import Glibc
 
-/// An eventfd that says "completions wait"; set from any thread.
+/// An eventfd that signals pending completions. Any thread may set it.
 final class CompletionSignal: Sendable {
     let descriptor: Int32
 
@@ -14,13 +14,13 @@ final class CompletionSignal: Sendable {
 
     deinit { _ = close(descriptor) }
 
-    /// Never waits: the counter would have to be within one of 2^64 first.
+    /// Never blocks in practice: the eventfd's counter would first have to approach 2^64.
     func set() {
         var one: UInt64 = 1
         _ = unsafe Glibc.write(descriptor, &one, 8)
     }
 
-    /// Returns when it is set, or after a signal of the system.
+    /// Blocks until the eventfd is set or a Unix signal interrupts the wait.
     func wait() {
         var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
         _ = unsafe poll(&entry, 1, -1)

@@ -5,27 +5,30 @@ import Glibc
 
 /// Why a directory could not be locked.
 public enum DirectoryLockRefusal: Error, Hashable, Sendable {
-    /// Another holder has it: its process id as it wrote it itself, nil while it has not yet.
+    /// Another process holds the lock. `processID` is the id that it wrote to the file, or nil if it has not done so
+    /// yet.
     case held(processID: Int32?)
     case failed(DiskFault)
 }
 
-/// The promise that no second process works in a data folder. Held until dropped; the system frees it when a process dies.
+/// Keeps other processes out of a data folder. The lock is released on deinit, or by the system when the process dies.
 ///
-/// A flock(2) on the file `.lock`, which stays behind: removing it would let two processes lock two files of one name.
+/// It is a flock(2) on the file `.lock`. The file is never removed, because two processes could then lock two different
+/// files of the same name.
 public final class DirectoryLock: Sendable {
     /// The file's name within the locked directory.
     public static let fileName = ".lock"
 
-    /// A process that was killed keeps its files until the disk has answered it.
+    /// How long to wait for a holder that is exiting. A killed process keeps its files until its disk I/O completes.
     private static let endingMilliseconds = 30_000
-    /// For so long it may still look alive.
+    /// How long to wait for a holder that looks alive, since a process that was just killed may still look that way.
     private static let livingMilliseconds = 500
     private static let pauseMilliseconds = 20
 
     private let file: OpenFile
 
-    /// Locks `directory`, a path of the system, and writes this process's id into the file. Waits for a holder that is ending.
+    /// Locks `directory`, a file system path, and writes this process's id to the lock file. Waits if the holder is
+    /// exiting.
     public init(_ directory: String) throws(DirectoryLockRefusal) {
         let path = directory + "/" + Self.fileName
         let descriptor = unsafe open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -49,7 +52,7 @@ public final class DirectoryLock: Sendable {
         }
     }
 
-    /// Whether a process has ended, or only waits for some of its threads: its first one is a zombie by then.
+    /// Whether a process has exited or is only waiting for its last threads, in which case its main thread is a zombie.
     private static func isEnding(_ process: Int32) -> Bool {
         let descriptor = unsafe open("/proc/\(process)/stat", O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { return errno == ENOENT }

@@ -9,13 +9,13 @@ public struct FileID: Hashable, Sendable, Comparable {
     public static func < (left: FileID, right: FileID) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// Names a submitted operation; comes back in its completion. Chosen by the caller.
+/// Identifies a submitted operation. The caller chooses it, and the completion returns it.
 public struct DiskTicket: Hashable, Sendable {
     public let rawValue: UInt64
     public init(_ rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// The world failing: an operation on a path or file did not work.
+/// A failed operation on a path or file.
 public struct DiskFault: Error, Hashable, Sendable {
     public enum Operation: Hashable, Sendable {
         case createDirectory, list, open, size, allocate, truncate, write, read, synchronize, rename, remove, lock
@@ -23,9 +23,9 @@ public struct DiskFault: Error, Hashable, Sendable {
     }
 
     public let operation: Operation
-    /// Path, for people. Relative to the disk's root.
+    /// The path, relative to the disk's root, for use in messages.
     public let target: String
-    /// The system's number; `ENOSPC` and `EDQUOT` mean full.
+    /// The system's error number. `ENOSPC` and `EDQUOT` mean that the disk is full.
     public let errno: Int32
 
     public init(_ operation: Operation, target: String, errno: Int32) {
@@ -34,26 +34,27 @@ public struct DiskFault: Error, Hashable, Sendable {
         self.errno = errno
     }
 
-    /// No room is left: nothing is damaged, freeing space heals it.
+    /// Whether the disk is full. Nothing is damaged, and freeing space resolves it.
     public var isOutOfSpace: Bool { errno == 28 || errno == 122 }
 
-    /// Reads in flight hold all the memory that there is for them (`EAGAIN`): nothing is wrong, and it passes.
+    /// Whether reads in flight have used up their memory budget (`EAGAIN`). The caller can retry later.
     package var isTemporary: Bool { errno == 11 }
     /// The device failed (EIO).
     package var isUnreadable: Bool { errno == 5 }
 
-    /// Too many files are open, here (`EMFILE`) or on the whole machine (`ENFILE`): nothing was done, and it passes.
+    /// Whether the process (`EMFILE`) or the machine (`ENFILE`) has too many open files. The operation had no effect
+    /// and can be retried.
     var isOutOfDescriptors: Bool { errno == 24 || errno == 23 }
-    /// The disk would do it, if there were more of something.
+    /// Whether the operation failed only for lack of space, memory or file descriptors.
     var isShortage: Bool { isOutOfSpace || isTemporary || isOutOfDescriptors }
 }
 
-/// What a finished operation brought.
+/// The result of a submitted operation.
 public struct DiskCompletion: Sendable {
     public enum Outcome: Sendable {
         /// Everything written to the file before the call is on stable storage.
         case synchronized
-        /// Fewer bytes than asked for only at the end of the file.
+        /// The result is shorter than requested only at the end of the file.
         case read(SharedBytes)
         case removed
         case failed(DiskFault)
@@ -73,27 +74,27 @@ public enum OpenMode: Sendable {
     case read
     /// Fails when the file is absent.
     case readWrite
-    /// Makes the file when it is absent; fails when it exists.
+    /// Creates the file; fails if it exists.
     case createNew
-    /// Makes the file when it is absent.
+    /// Creates the file if it is absent.
     case createOrOpen
 }
 
-/// Everything the storage engine asks of the world below it.
+/// The storage engine's interface to the file system.
 ///
-/// One object serves one thread. Paths are relative to the disk's root, with `/` between names; the root itself is the
-/// empty path, where a directory is asked for; a name that is empty, `.` or `..` traps. Calls on names and the
-/// blocking `read` are for opening, rolling, recovery and control files; the data path uses `write` (page cache, inline),
-/// `readIfCached`, `submitRead` and `submitSynchronize`. Completions are collected with `takeCompletions`; when some are
-/// waiting, `completionDescriptor` (an eventfd) is readable.
+/// Each object is used by one thread. Paths are relative to the disk's root and use `/` as the separator. The empty
+/// path means the root where a directory is expected; a path component that is empty, `.` or `..` traps. Directory
+/// operations and the blocking `read` are for opening, rolling, recovery and control files. The data path uses `write`
+/// (synchronous, into the page cache), `readIfCached`, `submitRead` and `submitSynchronize`. Collect completions with
+/// `takeCompletions`; `completionDescriptor` (an eventfd) is readable while any are pending.
 ///
-/// A new or renamed name is durable only after `synchronizeDirectory`, the bytes of a file only after a synchronize of it
-/// that started after the write. After one failed synchronize the file's unsynchronized bytes may be gone although a
-/// second call reports success: callers must never retry it.
+/// A created or renamed name is durable only after `synchronizeDirectory`. A file's bytes are durable only after a
+/// synchronize that started after the write. Callers must never retry a failed synchronize: the unsynchronized bytes
+/// may be lost even though a second call reports success.
 /// - SeeAlso: docs/decisions/0003-disk-port.md
 public protocol Disk: AnyObject {
-    // Names.
-    /// Makes one directory. Throws EEXIST when the name is taken, ENOENT when the directory above is absent.
+    // Directory operations.
+    /// Creates one directory. Throws EEXIST if the name is taken, ENOENT if the parent directory is absent.
     func createDirectory(_ path: String) throws(DiskFault)
     /// Names in a directory, sorted. Throws ENOENT when it is absent.
     func list(_ directory: String) throws(DiskFault) -> [String]
@@ -108,29 +109,29 @@ public protocol Disk: AnyObject {
 
     // Files.
     func open(_ path: String, _ mode: OpenMode) throws(DiskFault) -> FileID
-    /// Gives up the id at once; operations in flight on the file still finish.
+    /// Invalidates the id at once. Operations in flight on the file still finish.
     func close(_ file: FileID)
     func size(of file: FileID) throws(DiskFault) -> Int64
     /// Reserves space so that the file is at least `size` bytes long; the new bytes read as zeros.
     func allocate(_ file: FileID, size: Int64) throws(DiskFault)
-    /// Cuts or extends (with zeros) the file to `size` bytes and gives back what was reserved beyond.
+    /// Truncates or zero-extends the file to `size` bytes and releases any space reserved beyond that.
     func truncate(_ file: FileID, to size: Int64) throws(DiskFault)
 
-    /// Writes all `pieces`, one after the other from `position` on, in one call to the system where it allows.
+    /// Writes all `pieces` consecutively at `position`, in a single system call where possible.
     ///
     /// A fault leaves the bytes from `position` on undefined; nothing before `position` is touched.
     func write(_ pieces: [SharedBytes], to file: FileID, at position: Int64) throws(DiskFault)
     /// Up to `count` bytes, blocking; fewer only at the end of the file.
     func read(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes
-    /// As `read`, but nil when it would have to wait for the device. May return fewer bytes than asked for.
+    /// Like `read`, but returns nil instead of waiting for the device. May return fewer bytes than requested.
     func readIfCached(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
-    /// Waits until all that was written is on stable storage. For control files; the data path submits.
+    /// Blocks until all written data is on stable storage. For control files; the data path uses `submitSynchronize`.
     func synchronize(_ file: FileID) throws(DiskFault)
 
     // Submitted operations.
     /// - Precondition: at most one synchronize of a file is in flight.
     func submitSynchronize(_ file: FileID, ticket: DiskTicket)
-    /// As `read`. Fails with EAGAIN when reads in flight already ask for as much memory as the disk allows.
+    /// An asynchronous `read`. Fails with EAGAIN if the reads in flight already use the disk's memory budget.
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket)
     /// Removes a file, or a directory with all that is in it, off this thread. Fails with ENOENT when it is absent.
     func submitRemove(_ path: String, ticket: DiskTicket)
@@ -138,12 +139,12 @@ public protocol Disk: AnyObject {
     func flushSubmissions()
     func takeCompletions(into completions: inout [DiskCompletion])
 
-    // For the edge.
-    /// Readable when completions wait; nil on a disk without descriptors.
+    // For the network layer.
+    /// Readable while completions are pending; nil on a disk without descriptors.
     var completionDescriptor: Int32? { get }
-    /// For `sendfile`; nil on a disk without descriptors. Valid until `close`.
+    /// The file's descriptor, for `sendfile`; nil on a disk without descriptors. Valid until `close`.
     func descriptor(of file: FileID) -> Int32?
-    /// Whether all of the range is in the page cache, as far as the disk can tell; false when it cannot.
+    /// Whether the whole range is in the page cache; false if the disk cannot tell.
     func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool
     /// Which mechanism this is, for logs and metrics: `io_uring`, `threads`, `simulated`.
     var mechanism: String { get }

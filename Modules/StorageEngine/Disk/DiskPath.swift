@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The rule that every disk holds its callers to, so that no path leaves the root.
+/// The path check that every disk applies, so that no path escapes the root.
 package enum DiskPath {
-    /// Traps unless `path` is names between single slashes, none of them `.` or `..`, without a zero byte.
+    /// Traps unless `path` consists of names separated by single slashes, with no `.`, `..` or zero byte.
     package static func check(_ path: String) {
         precondition(!path.utf8.contains(0), "a zero byte in \(path)")
         for name in path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false) {

@@ -7,7 +7,7 @@ import Glibc
 public enum DiskPreference: String, Sendable, CaseIterable {
     /// io_uring, or threads where the system refuses it.
     case automatic = "auto"
-    /// io_uring or nothing.
+    /// io_uring only; opening fails if the system refuses it.
     case ring = "io_uring"
     case threads
 }
@@ -15,7 +15,7 @@ public enum DiskPreference: String, Sendable, CaseIterable {
 /// Which mechanism a `FileDisk` uses, for the log line at start.
 public enum DiskChoice: Hashable, Sendable, CustomStringConvertible {
     case ring
-    /// As asked for.
+    /// Threads, because the configuration asks for them.
     case threads
     /// io_uring was refused: EPERM mostly by a container's seccomp profile or `kernel.io_uring_disabled`, ENOSYS by an
     /// old kernel, ENOMEM by a limit on locked memory.
@@ -31,12 +31,14 @@ public enum DiskChoice: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension FileDisk {
-    /// Threads of the pool that stands in for io_uring. A device serves a few reads at once; a sync occupies one for long.
+    /// The size of the thread pool that replaces io_uring. A device serves only a few reads at once, and a sync
+    /// occupies a thread for a long time.
     static let threadCountMax = 4
 
-    /// Opens the files below `root`, which is made, with the directories above it, when it is absent.
+    /// Opens a disk at `root`, creating that directory and its parents if needed.
     ///
-    /// - Throws: What the system said of the root, or of io_uring when `preference` allows nothing else.
+    /// - Throws: The system's error if the root cannot be opened, or if `preference` is `.ring` and io_uring is
+    ///   refused.
     public static func open(
         at root: String, preferring preference: DiskPreference = .automatic
     ) throws(DiskFault) -> FileDisk {

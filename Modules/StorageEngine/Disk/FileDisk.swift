@@ -4,18 +4,18 @@ import CShims
 import Glibc
 public import Primitives
 
-/// Real files below a root directory.
+/// A `Disk` backed by real files below a root directory.
 ///
-/// Names, writes and cached reads are the same calls on every system; only submitted operations differ: through io_uring,
-/// or by a few threads where it is refused. `FileDisk.open` chooses.
+/// Directory operations, writes and cached reads are direct system calls. Submitted operations go through io_uring, or
+/// through a thread pool where io_uring is refused. `FileDisk.open` chooses.
 /// - SeeAlso: docs/decisions/0003-disk-port.md
 public final class FileDisk: Disk {
-    /// How submitted operations are carried out, and why not through io_uring.
+    /// The mechanism that runs submitted operations and, if it is not io_uring, the reason.
     public let choice: DiskChoice
 
     private let root: OpenFile
     private let engine: any SubmissionEngine
-    /// Unlinking a file of GiBs takes milliseconds and io_uring would hand it to a thread as well.
+    /// Removes files on its own thread. Unlinking gibibytes takes milliseconds, and io_uring would use a thread too.
     private let remover: WorkerPool
     private var files: [FileID: OpenFile] = [:]
     private var lastID: Int32 = 0
@@ -25,7 +25,7 @@ public final class FileDisk: Disk {
     private var readByteCount = 0
     private var cachestatIsMissing = false
 
-    /// Above this many bytes of reads in flight a further one fails with EAGAIN.
+    /// A read that would take the bytes in flight above this limit fails with EAGAIN, unless it is the only one.
     public static let readByteCountMax = 256 << 20
 
     init(root: OpenFile, choice: DiskChoice, engine: any SubmissionEngine) {
@@ -48,7 +48,7 @@ public final class FileDisk: Disk {
     }
 
     public func exists(_ path: String) -> Bool {
-        // What cannot be looked at may be there: whoever opens it is told why not.
+        // A file that cannot be checked may exist. Report it as present, so that opening it gives the real error.
         unsafe faccessat(root.descriptor, checked(path), F_OK, 0) == 0 || errno != ENOENT
     }
 
@@ -96,7 +96,7 @@ public final class FileDisk: Disk {
         lastID += 1
         let id = FileID(lastID)
         let file = OpenFile(id: id, descriptor: descriptor, path: path)
-        // The system lets a directory be opened for reading and refuses each read.
+        // The system lets a directory be opened for reading and only fails the reads, so reject it here.
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else { throw fault(.open, path) }
         guard status.st_mode & S_IFMT != S_IFDIR else { throw DiskFault(.open, target: path, errno: EISDIR) }
@@ -125,7 +125,7 @@ public final class FileDisk: Disk {
             result = target <= before || ftruncate(file.descriptor, off_t(target)) == 0 ? 0 : -errno
         }
         guard result < 0 else { return }
-        // A file system that ran out halfway keeps what it had reserved and a longer file: give both back.
+        // If space ran out halfway, the file system keeps the partial reservation and the longer file. Undo both.
         _ = ftruncate(file.descriptor, off_t(before))
         throw DiskFault(.allocate, target: file.path, errno: -result)
     }
@@ -151,7 +151,7 @@ public final class FileDisk: Disk {
         let result = unsafe myelin_read_nowait(file.descriptor, buffer.base, count, position)
         switch Int32(clamping: -result) {
         case ...0: return buffer.shared(count: Int(result))
-        // Not there, or the file system cannot say: the caller submits a read.
+        // The data is not cached, or the file system cannot tell. The caller then submits a read.
         case EAGAIN, EOPNOTSUPP, EINTR: return nil
         case let number: throw DiskFault(.read, target: file.path, errno: number)
         }
@@ -162,15 +162,16 @@ public final class FileDisk: Disk {
         try SystemCalls.synchronize(opened(file))
     }
 
-    /// Waits for the one in flight. The system tells of a failed write-back once: whoever asks second hears that all is well.
+    /// Waits for the synchronize in flight. The kernel reports a failed write-back only once, so a second, concurrent
+    /// synchronize could wrongly succeed.
     private func awaitSynchronize(of file: FileID) throws(DiskFault) {
         engine.flush()
         while true {
-            // Cleared first: what finishes from here on sets it again.
+            // Clear the signal first, so that any operation finishing from now on sets it again.
             engine.signal.clear()
             engine.takeFinished(into: &finished)
             if let done = finished.first(where: { $0.submission.synchronizes(file) }) {
-                // The owner has still to take what is finished.
+                // Set the signal again, because the disk's owner has yet to collect these completions.
                 engine.signal.set()
                 if case .failed(let fault) = done.outcome { throw fault }
                 return
@@ -207,7 +208,7 @@ public final class FileDisk: Disk {
     public func flushSubmissions() { engine.flush() }
 
     public func takeCompletions(into completions: inout [DiskCompletion]) {
-        // Cleared first: what finishes from here on sets it again.
+        // Clear the signal first, so that any operation finishing from now on sets it again.
         engine.signal.clear()
         engine.takeFinished(into: &finished)
         remover.takeFinished(into: &finished)
@@ -234,13 +235,14 @@ public final class FileDisk: Disk {
         if !cachestatIsMissing {
             let cached = myelin_cached_page_count(file.descriptor, UInt64(position), UInt64(count))
             if cached >= 0 { return cached >= Self.pageCount(position, count) }
-            // An old kernel says ENOSYS, a filter of system calls that does not know it says what it likes.
+            // An old kernel returns ENOSYS, but a seccomp filter that does not know the call may return any error.
             cachestatIsMissing = cached != -Int64(EINTR)
         }
         return hasCachedByte(file, at: position) && hasCachedByte(file, at: position + Int64(count) - 1)
     }
 
-    /// The second best where cachestat is missing: what was read or written in one go is mostly cached at both ends.
+    /// The fallback without cachestat checks a range's first and last byte. Data that was read or written in one go is
+    /// usually cached if both ends are.
     private func hasCachedByte(_ file: OpenFile, at position: Int64) -> Bool {
         var byte: UInt8 = 0
         return unsafe myelin_read_nowait(file.descriptor, &byte, 1, position) == 1
@@ -262,7 +264,7 @@ public final class FileDisk: Disk {
         DiskFault(operation, target: path, errno: errno)
     }
 
-    /// The system's form of a directory's path: the root itself is the empty path.
+    /// Converts a directory path for system calls, where the root (our empty path) is `.`.
     private func checkedDirectory(_ path: String) -> String { path.isEmpty ? "." : checked(path) }
 
     private func checked(_ path: String) -> String {

@@ -2,11 +2,11 @@
 
 import Glibc
 
-/// A descriptor that is closed when its last user lets go: an operation in flight keeps its file open past `close`.
+/// A reference-counted file descriptor. An operation in flight keeps its file open even after `Disk.close`.
 final class OpenFile: Sendable {
     let id: FileID
     let descriptor: Int32
-    /// As it was opened, for people; a rename does not change it.
+    /// The path at the time of opening, for use in messages. A rename does not update it.
     let path: String
 
     init(id: FileID, descriptor: Int32, path: String) {

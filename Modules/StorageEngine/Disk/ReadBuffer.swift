@@ -2,9 +2,9 @@
 
 import Primitives
 
-/// Memory that the kernel or a worker reads into, and afterwards the owner of the bytes.
+/// Memory that the kernel or a worker reads into. It then serves as the owner of the resulting `SharedBytes`.
 @safe final class ReadBuffer: @unchecked Sendable {
-    // Proof of @unchecked: one operation at a time writes it; it becomes shared, and from then on unchanged, with `shared`.
+    // Proof of @unchecked: only one operation writes to it at a time, and it is never written after `shared` is called.
     let base: UnsafeMutableRawPointer
     let count: Int
 
@@ -16,7 +16,7 @@ import Primitives
 
     deinit { unsafe base.deallocate() }
 
-    /// The first `count` bytes, which have been written and will not be again.
+    /// The first `count` bytes, which must already be written and must not change again.
     func shared(count: Int) -> SharedBytes {
         precondition(count <= self.count, "\(count) bytes of \(self.count)")
         return unsafe SharedBytes(base: UnsafeRawPointer(base), count: count, owner: self)

@@ -4,14 +4,14 @@ import CShims
 import Glibc
 import Primitives
 
-/// Submissions through io_uring.
+/// Runs submitted operations through io_uring.
 ///
-/// At most `capacity` operations are in the kernel's hands, so the completion queue cannot overflow; more wait in `backlog`.
-/// An operation keeps its file and its buffer alive in `slots` until the kernel has answered.
+/// At most `capacity` operations are in the kernel, so the completion queue cannot overflow; the rest wait in
+/// `backlog`. `slots` keeps each operation's file and buffer alive until it completes.
 @safe final class RingEngine: SubmissionEngine {
-    /// Submission queue entries. One round of a shard seldom syncs more files; a full queue is handed over early.
+    /// The size of the submission queue. A shard seldom syncs more files in one round; a full queue is submitted early.
     static let entryCount: UInt32 = 256
-    /// How long a dropped disk waits for what the kernel still holds.
+    /// How long deinit waits for operations that are still in the kernel.
     static let drainMilliseconds: Int64 = 5000
     static let drainStepMilliseconds: Int64 = 100
 
@@ -24,16 +24,17 @@ import Primitives
     private var inFlightCount = 0
     private var backlog = Fifo<Slot>()
 
-    /// A submission and how many bytes of its read are there.
+    /// A submission and, for a read, the number of bytes read so far.
     private struct Slot {
         let submission: Submission
         var done = 0
     }
 
-    /// Completion of the cancel request, which names no slot.
+    /// The token of the cancel request. It is not a valid slot index.
     private static let cancelToken = UInt64.max
 
-    /// - Throws: EPERM, ENOSYS, ENOMEM and others where the system refuses io_uring or its version lacks what is needed.
+    /// - Throws: EPERM, ENOSYS, ENOMEM and others where the system refuses io_uring or its version lacks what is
+    ///   needed.
     init(signal: CompletionSignal) throws(DiskFault) {
         var ring: OpaquePointer?
         let result = unsafe myelin_ring_create(Self.entryCount, signal.descriptor, &ring)
@@ -55,14 +56,14 @@ import Primitives
 
     func submit(_ submission: Submission) {
         let slot = Slot(submission: submission)
-        // What waits already goes first.
+        // Operations in the backlog go first.
         guard backlog.isEmpty, queue(slot) else { return backlog.append(slot) }
     }
 
     func flush() {
         guard unsafe myelin_ring_unsubmitted(ring) > 0 else { return }
         let result = handOver()
-        // The kernel is short of memory or wants completions taken first: have the owner come back for both.
+        // The kernel is short of memory or needs completions collected first. Signal the owner, which does both again.
         if result < 0 { signal.set() }
     }
 
@@ -84,12 +85,12 @@ import Primitives
         }
     }
 
-    /// - Returns: Whether the kernel has it or gets it with the next hand-over; false when it must wait.
+    /// - Returns: True if the operation is in the submission queue or the kernel; false if it must wait in the backlog.
     private func queue(_ slot: Slot) -> Bool {
         guard inFlightCount < capacity else { return false }
         let index = freeSlots.last ?? slots.count
         guard push(slot, token: UInt64(index)) || (handOver() >= 0 && push(slot, token: UInt64(index))) else {
-            // The kernel is short of memory: have the owner come back.
+            // The kernel is short of memory. Signal the owner, so that it tries again.
             signal.set()
             return false
         }
@@ -103,7 +104,7 @@ import Primitives
         return true
     }
 
-    /// Queues what the kernel gave back half done.
+    /// Resubmits an operation that the kernel completed only in part.
     private func requeue(_ slot: Slot) {
         if !queue(slot) { backlog.append(slot) }
     }
@@ -113,7 +114,8 @@ import Primitives
         case .synchronize(let file):
             return unsafe myelin_ring_push_fdatasync(ring, file.descriptor, token)
         case .read(let file, let position, let buffer):
-            // The kernel writes into `buffer`, which `slots` holds until the completion; an operation's length is 32 bits.
+            // The kernel writes into `buffer`, which `slots` holds until the completion; an operation's length is 32
+            // bits.
             let count = UInt32(min(buffer.count - slot.done, 1 << 30))
             return unsafe myelin_ring_push_read(
                 ring, file.descriptor, buffer.base + slot.done, count, position + Int64(slot.done), token)
@@ -122,7 +124,7 @@ import Primitives
         }
     }
 
-    /// - Returns: How many were handed over, or the negative errno of a passing shortage.
+    /// - Returns: The number of operations submitted, or the negated errno of a temporary shortage.
     private func handOver() -> Int32 {
         while true {
             let result = unsafe myelin_ring_submit(ring)
@@ -164,7 +166,7 @@ import Primitives
             outcome = result < 0 ? .failed(SystemCalls.synchronizeFault(file, errno: -result)) : .synchronized
         case .read(_, _, let buffer) where result >= 0:
             slot.done += Int(result)
-            // A short count may be a signal's doing: only nothing at all means the end of the file.
+            // A signal can cause a short read. Only a read of zero bytes means the end of the file.
             guard result == 0 || slot.done == buffer.count else { return requeue(slot) }
             outcome = .read(buffer.shared(count: slot.done))
         case .read where result == -EINTR || result == -EAGAIN:
@@ -179,8 +181,8 @@ import Primitives
 
     // MARK: Closing
 
-    /// Cancels what can be and waits for the rest. Buffers of what is then still in flight are leaked on purpose: the
-    /// kernel may yet write to them.
+    /// Cancels the operations in flight and waits for them. The buffers of any that do not finish in time are leaked on
+    /// purpose, because the kernel may still write to them.
     private func drain() {
         guard inFlightCount > 0 else { return }
         _ = handOver()

@@ -2,7 +2,7 @@
 
 import Primitives
 
-/// An operation on its way, with all it needs until it is done.
+/// A submitted operation, holding everything it needs until it completes.
 struct Submission: Sendable {
     enum Work: Sendable {
         case synchronize(OpenFile)
@@ -37,15 +37,15 @@ struct Submission: Sendable {
     }
 }
 
-/// A submission that is done.
+/// A completed submission and its outcome.
 struct Finished: Sendable {
     let submission: Submission
     let outcome: DiskCompletion.Outcome
 }
 
-/// What carries out submitted operations: the one thing in which the disks made of real files differ.
+/// Runs submitted operations. This is the only part of `FileDisk` that differs between io_uring and threads.
 protocol SubmissionEngine: AnyObject {
-    /// Readable while finished operations wait.
+    /// Readable while finished operations have not been collected.
     var signal: CompletionSignal { get }
     var mechanism: String { get }
     func submit(_ submission: Submission)
@@ -53,7 +53,7 @@ protocol SubmissionEngine: AnyObject {
     func takeFinished(into finished: inout [Finished])
 }
 
-/// A queue whose front moves without shifting the rest.
+/// A queue with amortized O(1) removal from the front.
 struct Fifo<Element> {
     private var elements: [Element?] = []
     private var first = 0
@@ -68,7 +68,7 @@ struct Fifo<Element> {
         defer {
             elements[first] = nil
             first += 1
-            // Half empty: moving the rest costs no more than what was taken out since the last time.
+            // Compact when half the slots are consumed: the cost is at most the number of removals since the last time.
             if first * 2 >= elements.count {
                 elements.removeFirst(first)
                 first = 0

@@ -4,7 +4,7 @@ import CShims
 import Glibc
 import Primitives
 
-/// Blocking calls on descriptors, each complete: repeated after a signal and after a short count.
+/// Blocking system calls that run to completion, retrying after a signal or a short count.
 enum SystemCalls {
     /// The kernel's IOV_MAX: more pieces than this in one call are refused.
     static let pieceCountMax = 1024
@@ -30,7 +30,7 @@ enum SystemCalls {
         }
     }
 
-    /// At most `pieceCountMax` pieces in one call; the rest of a piece that was cut is written on its own.
+    /// Writes at most `pieceCountMax` pieces in one call. After a short write, the remaining pieces are written singly.
     private static func write(
         _ pieces: ArraySlice<SharedBytes>, to file: OpenFile, at position: inout Int64
     ) throws(DiskFault) {
@@ -88,8 +88,8 @@ enum SystemCalls {
         guard fdatasync(file.descriptor) == 0 else { throw synchronizeFault(file, errno: errno) }
     }
 
-    /// Has the page cache forget what a failed synchronize has left in it: the kernel takes those pages for written, and whoever
-    /// opens the file next would believe them.
+    /// Evicts the file's pages from the page cache after a failed synchronize. The kernel marks them clean although
+    /// they were not written, so the next reader would trust data that is not on disk.
     static func synchronizeFault(_ file: OpenFile, errno: Int32) -> DiskFault {
         _ = posix_fadvise(file.descriptor, 0, 0, POSIX_FADV_DONTNEED)
         return DiskFault(.synchronize, target: file.path, errno: errno)
@@ -126,13 +126,13 @@ enum SystemCalls {
         return names.sorted()
     }
 
-    /// How many bytes a call moved; 0 when it must be repeated.
+    /// The number of bytes that a call transferred; 0 if it was interrupted and must be retried.
     private static func progress(
         _ result: Int, _ operation: DiskFault.Operation, _ file: OpenFile
     ) throws(DiskFault) -> Int {
         if result > 0 { return result }
         if result < 0 && errno == EINTR { return 0 }
-        // A write that moves nothing and names no reason would be repeated for ever.
+        // A write that transfers nothing and reports no error would be retried forever, so treat it as EIO.
         throw DiskFault(operation, target: file.path, errno: result == 0 ? EIO : errno)
     }
 }

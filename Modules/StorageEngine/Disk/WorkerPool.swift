@@ -4,7 +4,8 @@ import Glibc
 
 /// A few threads that carry out blocking submissions in the order given. Started when first needed.
 ///
-/// Dropping the pool drops what waits, lets what runs finish, and does not wait for it: a worker owns all it touches.
+/// Releasing the pool discards queued work. Running work finishes without being awaited, which is safe because a worker
+/// holds a reference to everything it uses.
 final class WorkerPool: SubmissionEngine {
     private let queue: WorkQueue
 
@@ -23,7 +24,7 @@ final class WorkerPool: SubmissionEngine {
     func takeFinished(into finished: inout [Finished]) { queue.takeFinished(into: &finished) }
 }
 
-/// What the owner of a pool and its threads share.
+/// The state shared by a pool's owner and its threads.
 @safe private final class WorkQueue: @unchecked Sendable {
     // Proof of @unchecked: every mutable field is touched with `lock` held.
     let signal: CompletionSignal
@@ -100,7 +101,8 @@ final class WorkerPool: SubmissionEngine {
         return result == 0
     }
 
-    /// The system gives no thread: others finish what waits, or, where there is none, this one does.
+    /// Handles a failure to start a thread. Existing workers take the queued work; if there are none, the caller does
+    /// it.
     private func carryOnWithoutThread() {
         unsafe pthread_mutex_lock(lock)
         threadCount -= 1

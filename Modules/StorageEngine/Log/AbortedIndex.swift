@@ -2,14 +2,14 @@
 
 internal import Primitives
 
-/// What `<base>.txnindex` must begin with for a checkpoint to vouch for it.
+/// The entry count and checksum that a checkpoint stores to validate the beginning of `<base>.txnindex`.
 struct AbortedSummary: Equatable, Sendable {
     var count: Int32
     /// CRC-32C of the first `count` entries; 0 where there are none.
     var checksum: UInt32
 
     static let none = AbortedSummary(count: 0, checksum: 0)
-    /// Nothing vouches for the file: its entries are to be found again.
+    /// Marks the file as untrusted, so that its entries are rebuilt from the segment.
     static let unknown = AbortedSummary(count: 0, checksum: 1)
 }
 
@@ -37,7 +37,7 @@ enum AbortedIndex {
         return AbortedSummary(count: Int32(bytes.count / entryByteCount), checksum: CRC32C.checksum(of: bytes))
     }
 
-    /// The entries that `summary` vouches for; nil when they are not there. More may follow: they were written later.
+    /// Decodes the entries that `summary` covers, or returns nil if they do not match it. Later entries are ignored.
     static func decode(_ bytes: SharedBytes, _ summary: AbortedSummary) -> [AbortedTransaction]? {
         let byteCount = Int(summary.count) * entryByteCount
         guard bytes.count >= byteCount, self.summary(of: bytes.slice(from: 0, count: byteCount)) == summary else {

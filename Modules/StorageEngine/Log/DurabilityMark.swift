@@ -2,27 +2,29 @@
 
 internal import Primitives
 
-/// What each write leaves behind its last batch: how far the log was durable when it was made. The next write goes over it.
+/// A trailer that each write leaves after its last batch, recording how far the log was durable at that time. The next
+/// write overwrites it.
 ///
-/// Recovery tells by it what a power cut tore from what rotted: a hole where the log was durable is damage.
+/// Recovery uses it to tell a torn write from corruption: a hole below the durable offset is damage.
 /// - SeeAlso: docs/formats/log.md; docs/decisions/0005-recovery.md
 struct DurabilityMark: Equatable {
-    /// Less than half of the smallest batch, so that a write covers the mark before it, wherever that lies.
+    /// Less than half the size of the smallest batch, so that a write always covers the previous mark, even a padded
+    /// one.
     static let byteCount = 28
-    /// What devices write whole.
+    /// The unit that devices write atomically.
     static let sectorByteCount: Int64 = 512
-    /// Bytes behind the last batch within which a mark lies.
+    /// A mark ends at most this many bytes after the last batch.
     static let reachByteCount = Int64(2 * byteCount - 1)
-    /// "MYLD".
+    /// "MYLD" in ASCII.
     private static let magic: UInt32 = 0x4d59_4c44
 
     /// Offset after the last record of the write.
     let endOffset: Offset
-    /// All records of the log below were on stable storage.
+    /// All records below this offset were on stable storage when the write was made.
     let durableOffset: Offset
 
-    /// Where the mark of a write lies that ends at `end`: right behind it, or in the next sector where it would not fit into this
-    /// one.
+    /// The position of the mark for a write that ends at `end`: directly after it, or at the start of the next sector
+    /// if the mark would cross a sector boundary.
     static func position(behind end: Int64) -> Int64 {
         let room = sectorByteCount - end % sectorByteCount
         return room < Int64(byteCount) ? end + room : end
@@ -31,7 +33,7 @@ struct DurabilityMark: Equatable {
     func write(to writer: inout ByteWriter) {
         let start = writer.count
         writer.writeInt64(endOffset.rawValue)
-        // Where a batch has its length: whoever walks from batch to batch stops here, as at zeros.
+        // A zero in the place of a batch's length field stops a scan here, just as reserved zeros do.
         writer.writeInt32(0)
         writer.writeInteger(Self.magic)
         writer.writeInt64(durableOffset.rawValue)
@@ -47,7 +49,7 @@ struct DurabilityMark: Equatable {
         self.durableOffset = durableOffset
     }
 
-    /// Nil where `bytes` are no mark.
+    /// Returns nil if `bytes` are not a valid mark.
     init?(_ bytes: SharedBytes) {
         guard bytes.count == Self.byteCount, bytes.loadBigEndian(at: 12) == Self.magic,
             bytes.loadBigEndian(at: 24) == CRC32C.checksum(of: bytes.slice(from: 0, count: 24))
@@ -61,7 +63,7 @@ struct DurabilityMark: Equatable {
 // MARK: Finding it
 
 extension SegmentScanner {
-    /// The mark of the write that ended at `position` with the record before `offset`, and where it ends.
+    /// The mark of the write that ended at `position` and at `offset`, and the position where the mark ends.
     mutating func mark(
         behind position: Int64, before offset: Offset, on disk: any Disk
     ) throws(DiskFault) -> (mark: DurabilityMark, end: Int64)? {

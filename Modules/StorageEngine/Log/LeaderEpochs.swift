@@ -16,9 +16,9 @@ struct LeaderEpochs: Equatable, Sendable {
 
     var latest: LeaderEpoch { entries.last?.epoch ?? .none }
 
-    /// Takes note that the record at `offset` was written in `epoch`.
+    /// Records that the record at `offset` was written in `epoch`.
     ///
-    /// - Returns: Whether that began an epoch.
+    /// - Returns: Whether this starts a new epoch.
     /// - Precondition: `epoch` is not older than the latest one.
     mutating func note(_ epoch: LeaderEpoch, at offset: Offset) -> Bool {
         precondition(epoch >= latest, "epoch \(epoch) after \(latest)")
@@ -27,7 +27,7 @@ struct LeaderEpochs: Equatable, Sendable {
         return true
     }
 
-    /// Takes note of a record found between others, of an epoch that fits there.
+    /// Records the epoch of a repaired record in the middle of the log. The epoch must fit between its neighbours.
     mutating func amend(_ epoch: LeaderEpoch, at offset: Offset) {
         let index = entries.partitioningIndex { $0.epoch >= epoch }
         if index < entries.count, entries[index].epoch == epoch {
@@ -38,7 +38,7 @@ struct LeaderEpochs: Equatable, Sendable {
         }
     }
 
-    /// Takes back the last `note` that returned true.
+    /// Undoes the last `note` that returned true.
     mutating func forgetLatest() { entries.removeLast() }
 
     /// Drops epochs that begin at or after `offset`.
@@ -46,7 +46,7 @@ struct LeaderEpochs: Equatable, Sendable {
         while let last = entries.last, last.startOffset >= offset { entries.removeLast() }
     }
 
-    /// Drops epochs that end at or before `offset`; the one that holds it begins there.
+    /// Drops epochs that end at or before `offset`, and moves the start of the epoch that contains it to `offset`.
     mutating func truncate(before offset: Offset) {
         let index = entries.partitioningIndex { $0.startOffset > offset }
         guard index > 0 else { return }
@@ -63,8 +63,8 @@ struct LeaderEpochs: Equatable, Sendable {
     /// Epoch of the last record before `offset`, `.none` when unknown or when there is none.
     func epoch(before offset: Offset) -> LeaderEpoch { offset > .zero ? epoch(of: offset - 1) : .none }
 
-    /// Whether a batch says the epoch that is known for its place. The epoch lies outside the checksum, and whoever copies a wrong one
-    /// has another log.
+    /// Whether a batch carries the epoch that is known for its offset. The checksum does not cover the epoch, and a
+    /// replica that copied a corrupt one would diverge.
     func agree(with header: BatchHeader) -> Bool {
         let known = epoch(of: header.baseOffset)
         return known == .none || header.partitionLeaderEpoch == known

@@ -2,9 +2,9 @@
 
 internal import Primitives
 
-/// The file `checkpoint`: all that recovery needs to know about what lies before the recovery point.
+/// The file `checkpoint`: everything that recovery needs to know about the log before the recovery point.
 ///
-/// One file under one checksum, so that offsets, producers and epochs always belong together.
+/// It is one file under one checksum, so that offsets, producers and epochs are always consistent with each other.
 /// - SeeAlso: docs/formats/log.md
 struct LogCheckpoint: Sendable {
     /// A segment that ends at or before the recovery point.
@@ -19,7 +19,7 @@ struct LogCheckpoint: Sendable {
     }
 
     var partition: PartitionID
-    /// The log was closed: no bytes follow the last segment's.
+    /// Whether the log was closed cleanly, so that no data follows the last segment's bytes.
     var isClean: Bool
     var logStartOffset: Offset
     /// Segments in order. The recovery point is the end of the last one; empty in a log without records.
@@ -28,18 +28,18 @@ struct LogCheckpoint: Sendable {
     var damages: [LogDamage]
     /// A producer snapshot at the recovery point.
     var producers: SharedBytes
-    /// Everything below was compacted.
+    /// Everything below this offset was compacted.
     var cleanedOffset = Offset.zero
-    /// How many cleaned segments have taken the place of others; files of a higher number were never in it.
+    /// The number of segment replacements by compaction. A swap file with a higher number was never committed.
     var exchangeCount: Int64 = 0
-    /// Everything below was committed.
+    /// Everything below this offset was committed.
     var committedOffset = Offset.zero
-    /// Whoever wrote from there on may be missing in `producers`; nil when all are known.
+    /// Producers that wrote from this offset on may be missing from `producers`. Nil if all are known.
     var unlearnedOffset: Offset?
 
     private static let magic: UInt32 = 0x4d59_4c43
-    /// Version 1 knew no transactions and no compaction: it ends before `cleanedOffset`, and segments before `aborted`.
-    /// Version 2 ends before `committedOffset`.
+    /// Versions 1 and 2 are still read. Version 1 ends before `cleanedOffset`, and its segment entries end before
+    /// `aborted`. Version 2 ends before `committedOffset`.
     private static let version: UInt16 = 3
 
     var encoded: SharedBytes {
@@ -137,14 +137,15 @@ extension LogCheckpoint {
             let unlearned = try reader.readInt64()
             unlearnedOffset = unlearned == -1 ? nil : Offset(unlearned)
         } else {
-            // Not written down: as if all damage was found without a checkpoint.
+            // These versions lack the field, so assume that every known damage may hide producers.
             unlearnedOffset = damages.filter { !$0.offsets.isEmpty }.map(\.offsets.lowerBound).min()
         }
         try reader.finish()
         guard isPossible else { throw DecodeError(.invalidValue(logStartOffset.rawValue), at: 28) }
     }
 
-    /// Whether some log could have written this: recovery counts on what a right checksum alone does not promise.
+    /// Whether the values are ones that a log can have. Recovery relies on this, and a valid checksum does not prove
+    /// it.
     private var isPossible: Bool {
         let bounds = Offset.zero...LogFiles.offsetMax
         var end = Offset.zero

@@ -2,13 +2,14 @@
 
 public import Primitives
 
-/// The data folder that holds the partition folders of one disk: what is in it and whether it may be written to.
+/// The data folder that holds one disk's partition folders. Tracks its contents and whether it accepts writes.
 public struct LogDirectory: Sendable {
     public enum Health: Hashable, Sendable {
         case healthy
-        /// The disk has no room: appends are refused, reads and deletions go on. Heals when space is back.
+        /// The disk is full: appends are refused, but reads and deletions continue. Clears when space is freed.
         case full(DiskFault)
-        /// A log is out of service, mostly by a failed synchronize: nothing more is written until the process starts again.
+        /// A log is out of service, usually after a failed synchronize. Nothing more is written until the process
+        /// restarts.
         case failed(DiskFault)
     }
 
@@ -16,32 +17,33 @@ public struct LogDirectory: Sendable {
     public struct Found: Hashable, Sendable {
         public let folder: String
         public let topicName: String
-        /// Topic from `partition.metadata`, index from the folder's name.
+        /// The topic id comes from `partition.metadata`, the index from the folder's name.
         public let partition: PartitionID
     }
 
-    /// What `scan` found, each list by name.
+    /// The result of `scan`. Each list is sorted by folder name.
     public struct Contents: Sendable {
         public var partitions: [Found] = []
         /// Folders of deleted partitions that still have to be removed with `submitRemove`.
         public var leftovers: [String] = []
-        /// Folders that were set aside with their records, as they belong to no partition: only an operator removes them.
+        /// Folders that belong to no partition and were set aside with their records. Only an operator removes them.
         public var strays: [String] = []
-        /// Folders named like a partition whose metadata cannot be read. Those that were never durable are not reported.
+        /// Folders named like a partition whose metadata cannot be read. Those that were never durable are not
+        /// reported.
         public var faults: [(folder: String, fault: OpenFault)] = []
     }
 
     public private(set) var health: Health = .healthy
-    /// Folders that were set aside with their records, and the bytes in each, as far as the owner has looked.
+    /// The size in bytes of each stray folder that was reported with `noteStray`.
     public private(set) var strays: [String: Int64] = [:]
-    /// Size of the file that is given up when the disk is full, so that metadata still fits.
+    /// The size of the reserve file, which is deleted when the disk fills up so that metadata can still be written.
     public let reserveByteCount: Int64
 
     private static let reservePath = "space.reserve"
     static let deletedSuffix = "-delete"
     public static let straySuffix = ".stray"
 
-    /// Makes the reserve when it is absent and there is room; without room the directory begins as full.
+    /// Creates the reserve file if needed. If there is no room for it, the directory starts as full.
     public init(reserveByteCount: Int64 = 8 << 20, on disk: any Disk) throws(DiskFault) {
         self.reserveByteCount = reserveByteCount
         do throws(DiskFault) { try makeReserve(on: disk) } catch {
@@ -53,11 +55,11 @@ public struct LogDirectory: Sendable {
     /// Folder of a partition: Kafka's `<topic>-<index>`.
     public static func folder(topicName: String, index: PartitionIndex) -> String { "\(topicName)-\(index)" }
 
-    /// Longest name that Linux file systems take.
+    /// The longest file name that Linux file systems accept.
     private static let nameByteCountMax = 255
 
-    /// What the folder of a partition is renamed to when it is not its folder any more. Of a long name the index stays, and the
-    /// topic's id: no two are the same.
+    /// The new name of a partition folder that is deleted or set aside. If it would be too long, the topic name is
+    /// shortened; the partition index and topic id are kept, so the name is still unique.
     public static func setAside(_ folder: String, of topic: TopicID, as suffix: String) -> String {
         let end = ".\(topic)\(suffix)"
         let excess = folder.utf8.count + end.utf8.count - nameByteCountMax
@@ -88,14 +90,14 @@ public struct LogDirectory: Sendable {
         return contents
     }
 
-    /// Takes note of a folder that was set aside, and of what it holds.
+    /// Records a stray folder and its size.
     public mutating func noteStray(_ folder: String, on disk: any Disk) {
         let names = (try? disk.list(folder)) ?? []
         strays[folder] = names.reduce(0) { $0 + LogFiles.byteCount(of: folder + "/" + $1, on: disk) }
     }
 
-    /// Whose records are in the folder of a partition; nil where it does not say, or there is none. What has a checksum is
-    /// believed first.
+    /// The id of the topic whose records are in `folder`; nil if the folder is absent or does not say. The checkpoint
+    /// has a checksum, so it takes precedence over `partition.metadata`.
     public static func topic(in folder: String, on disk: any Disk) -> TopicID? {
         if let bytes = try? LogFiles.read(folder + "/" + LogFiles.checkpoint, on: disk),
             let checkpoint = try? LogCheckpoint(decoding: bytes)
@@ -112,7 +114,7 @@ public struct LogDirectory: Sendable {
         let bytes: SharedBytes?
         do throws(DiskFault) {
             bytes = try LogFiles.read(folder + "/" + LogFiles.partitionMetadata, on: disk)
-            // A crash before the first synchronize: nothing in it was ever acknowledged.
+            // The broker crashed before the first synchronize, so nothing in this folder was ever acknowledged.
             if PartitionMetadata.isUnfinished(bytes), try !disk.list(folder).contains(LogFiles.checkpoint) { return }
         } catch { return contents.faults.append((folder, .disk(error))) }
         do throws(DecodeError) {
@@ -124,10 +126,10 @@ public struct LogDirectory: Sendable {
         }
     }
 
-    /// Takes note of a fault that a log in this directory met.
+    /// Updates `health` after a fault in one of this directory's logs.
     ///
-    /// No room makes it full and gives up the reserve; a log that is out of service is final, whatever it met: only a start
-    /// opens it again. Any other fault is of that operation alone.
+    /// Running out of space marks the directory full and deletes the reserve. A failed log marks it failed until the
+    /// next restart, whatever the cause. Any other fault affects only its own operation.
     public mutating func note(_ fault: LogFault, on disk: any Disk) throws(DiskFault) {
         if case .failed = health { return }
         switch fault {
@@ -139,7 +141,8 @@ public struct LogDirectory: Sendable {
         }
     }
 
-    /// When full: asks how much is free, and becomes healthy again once the reserve fits twice.
+    /// If the directory is full, checks the free space and becomes healthy again once there is twice the reserve's
+    /// size.
     ///
     /// - Returns: Whether appends may go on.
     public mutating func checkSpace(on disk: any Disk) throws(DiskFault) -> Bool {

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// Names in a partition's folder, and the two ways in which small files are written.
+/// The file names in a partition's folder, and helpers for reading and writing small files.
 enum LogFiles {
     static let partitionMetadata = "partition.metadata"
     static let leaderEpochs = "leader-epoch-checkpoint"
@@ -12,33 +12,33 @@ enum LogFiles {
     static let timeIndex = ".timeindex"
     static let transactionIndex = ".txnindex"
     static let snapshot = ".snapshot"
-    /// Of the files of a segment the one with the records goes last.
+    /// The suffixes of a segment's files, in the order of removal: the file with the records goes last.
     static let ofSegment = [index, timeIndex, transactionIndex, snapshot, log]
     static let deleted = ".deleted"
     static let temporary = ".tmp"
-    /// Ends the names of what compaction is still writing.
+    /// The suffix of files that compaction is still writing.
     static let cleaned = ".cleaned"
-    /// Ends the name of a cleaned segment that is about to take the place of its sources.
+    /// The suffix of a cleaned segment that is about to replace its sources.
     static let swap = ".swap"
-    /// The files that compaction writes of a segment.
+    /// The files that compaction writes for each segment.
     static let cleanedSuffixes = [log, index, timeIndex, transactionIndex]
 
-    /// Whether a log makes files of such names: the others in its folder are its owner's.
+    /// Whether the log creates files with this name. Other files in the folder belong to the log's owner.
     static func areOfLog(_ name: String) -> Bool {
         [partitionMetadata, leaderEpochs, checkpoint].contains(name)
             || (ofSegment + [deleted, temporary, cleaned, swap]).contains { name.hasSuffix($0) }
     }
 
-    /// Twenty digits, so that names sort as offsets do.
+    /// A segment file's name. The offset is padded to twenty digits, so that names sort in offset order.
     static func name(_ offset: Offset, _ suffix: String) -> String {
         let digits = String(offset.rawValue)
         return String(repeating: "0", count: 20 - digits.count) + digits + suffix
     }
 
-    /// Of the exchange with this number: `<base>.<number>.swap`.
+    /// The name of the swap file for a numbered exchange: `<base>.<number>.swap`.
     static func swapName(_ base: Offset, exchange: Int64) -> String { name(base, ".\(exchange)\(swap)") }
 
-    /// Base offset and number in the name of an exchange; nil for every other name.
+    /// Parses the name of a swap file; nil for any other name.
     static func exchange(in name: String) -> (base: Offset, number: Int64)? {
         guard name.hasSuffix(swap), name.utf8.count > 21 + swap.utf8.count else { return nil }
         let digits = name.dropFirst(21).dropLast(swap.count)
@@ -48,7 +48,8 @@ enum LogFiles {
         return (base, number)
     }
 
-    /// No log gets here: a larger offset in a name or a checkpoint is not one of ours, and there is room to count on.
+    /// No log reaches this offset, so a larger one in a name or checkpoint is invalid. It leaves headroom against
+    /// overflow.
     static let offsetMax = Offset(1 << 62)
 
     /// The offset in a name with this suffix; nil for every other name.
@@ -60,7 +61,7 @@ enum LogFiles {
         return Offset(number)
     }
 
-    /// Length of a file; 0 when it cannot be looked at.
+    /// The size of a file; 0 if it cannot be read.
     static func byteCount(of path: String, on disk: any Disk) -> Int64 {
         guard let file = try? disk.open(path, .read) else { return 0 }
         defer { disk.close(file) }
@@ -83,7 +84,7 @@ enum LogFiles {
         try disk.truncate(file, to: Int64(bytes.count))
     }
 
-    /// Replaces a file so that after a power cut there is the old one or the new one, whole.
+    /// Replaces a file atomically: after a power cut, either the old or the new one exists in full.
     ///
     /// The new name is durable only when the caller has synchronized the directory.
     static func replace(_ path: String, with bytes: SharedBytes, on disk: any Disk) throws(DiskFault) {

@@ -2,11 +2,12 @@
 
 public import Primitives
 
-/// Where a batch went, or, for a duplicate, where it has been all along.
+/// The offsets assigned to a batch or, for a duplicate, those of the original.
 public struct Appended: Hashable, Sendable {
     public let baseOffset: Offset
     public let lastOffset: Offset
-    /// The same producer had sent it before: nothing was staged, and the answer waits for `lastOffset` like any other.
+    /// Whether the producer had sent this batch before. Nothing was staged, but the response must still wait for
+    /// `lastOffset` as usual.
     public let isDuplicate: Bool
 
     public init(baseOffset: Offset, lastOffset: Offset, isDuplicate: Bool) {
@@ -25,7 +26,8 @@ public struct ReplicatedAppend: Hashable, Sendable {
 
 /// Whole batches in one file, ready for `sendfile`, `readIfCached` or `submitRead`.
 ///
-/// Valid until `closeColdFiles`, `truncate`, `close` or, after the segment was removed, until its file is deleted.
+/// A slice is valid until `closeColdFiles`, `truncateDiscarding` or `close`. If its segment is removed, it stays valid
+/// until the file is deleted.
 public struct LogSlice: Hashable, Sendable {
     public let file: FileID
     public let position: Int64
@@ -65,7 +67,7 @@ public struct EpochEnd: Hashable, Sendable {
 public struct ProducerDescription: Hashable, Sendable {
     public let producerID: ProducerID
     public let producerEpoch: ProducerEpoch
-    /// −1 when only its epoch is known.
+    /// −1 if only the producer's epoch is known.
     public let lastSequence: Int32
     public let lastTimestamp: Timestamp
     public let coordinatorEpoch: Int32
@@ -73,7 +75,7 @@ public struct ProducerDescription: Hashable, Sendable {
     public let currentTransactionStart: Offset?
 }
 
-/// Which segments retention lets go, oldest first. Taken apart from the act, so that it can be shown before it is done.
+/// The segments that retention would remove, oldest first. Deciding is separate from removing, to allow a preview.
 public struct RetentionDecision: Hashable, Sendable {
     /// Base offsets of the segments to remove.
     public let segments: [Offset]
@@ -85,7 +87,7 @@ public struct RetentionDecision: Hashable, Sendable {
 
 /// What opening a log did.
 public struct RecoveryReport: Hashable, Sendable {
-    /// The last close finished; nothing was scanned.
+    /// Whether the log had been closed cleanly, so that nothing was scanned.
     public var wasClean = false
     public var scannedByteCount: Int64 = 0
     /// Bytes of a torn tail that were cut, reserved zeros not counted.
@@ -94,10 +96,11 @@ public struct RecoveryReport: Hashable, Sendable {
     public var segmentCount = 0
 }
 
-/// Whether a log takes records.
+/// Whether a log accepts records.
 public enum LogState: Hashable, Sendable {
     case open
-    /// A synchronize failed, or a failed write could not be cut back. Never recovers by itself.
+    /// A synchronize failed, or a failed write could not be truncated away. The log never recovers without being
+    /// reopened.
     case failed(DiskFault)
     case closed
 }

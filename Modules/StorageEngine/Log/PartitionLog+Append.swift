@@ -3,34 +3,35 @@
 public import Primitives
 public import RecordBatch
 
-/// Batches that have their offsets and are not yet in a file, with what is needed to take them back.
+/// Batches that have been assigned offsets but are not yet written, and the state needed to undo them.
 struct Staging: Sendable {
-    /// Which of a batch's first bytes are written afresh.
+    /// Which leading bytes of a batch are rewritten: none, the 16 with base offset and leader epoch, or the whole
+    /// header.
     enum Stamp {
         case none, place, header
     }
 
     struct Entry: Sendable {
-        /// As it will stand in the log.
+        /// The header as it will be stored.
         let header: BatchHeader
         let stampStart: Int
-        /// 0 for a batch that is stored as it came.
+        /// The number of rewritten bytes; 0 for a batch that is stored unchanged.
         let stampByteCount: Int
-        /// What follows the stamp, shared with the request it came in.
+        /// The bytes after the stamp, sharing the memory of the request.
         let body: SharedBytes
         let time: Timestamp
         let beganEpoch: Bool
         let producerBefore: ProducerState?
-        /// What a marker aborts.
+        /// The transaction that this batch aborts, if it is an abort marker.
         let aborted: AbortedTransaction?
-        /// Present when the batch begins a segment: the producers before it.
+        /// If the batch begins a segment, the snapshot of the producers before it.
         let snapshot: SharedBytes?
     }
 
     var entries: [Entry] = []
-    /// The fresh first bytes of all staged batches, one after the other: one allocation serves a whole write.
+    /// The rewritten leading bytes of all staged batches, concatenated so that a whole write needs one allocation.
     var stamps = ByteWriter()
-    /// Those of the last write, in memory of their own.
+    /// An immutable copy of `stamps` as of the last write.
     var writtenStamps = SharedBytes.empty
     var pieces: [SharedBytes] = []
     /// Segment and position the next batch would get.
@@ -52,10 +53,10 @@ extension PartitionLog {
     /// Readable after the next `writeStaged`, durable when `durableOffset` passes it.
     /// - Parameters:
     ///   - batch: Already validated. Its memory is kept until it is written.
-    ///   - replacement: A header to store instead of the batch's own, of the same length and with a checksum that holds,
-    ///     for topics whose time is set by the broker. Base offset and leader epoch are ignored, as in the batch's own.
-    ///   - expectedEnd: Where the log has to end; nil: anywhere. A batch that is in the log already is a duplicate all the same.
-    ///   - epoch: The leader's, stamped into the batch.
+    ///   - replacement: A header to store instead of the batch's own, for topics that use log append time. It must have
+    ///     the same length and a valid checksum. Its base offset and leader epoch are ignored, like the batch's own.
+    ///   - expectedEnd: If not nil, the batch is rejected unless the log ends there. Duplicates are detected first.
+    ///   - epoch: The leader's epoch, which is stamped into the batch.
     ///   - now: Wall-clock time, for producer expiry and segment age.
     public mutating func append(
         _ batch: Batch, header replacement: BatchHeader? = nil, ifEndsAt expectedEnd: Offset? = nil, epoch: LeaderEpoch,
@@ -114,7 +115,7 @@ extension PartitionLog {
         let marker = header.isControl ? EndTransactionMarker(batch) : nil
         let aborted = marker.flatMap { Self.aborted(by: $0, header, in: producers) }
         let before = header.hasProducer ? producers.note(header, marker, at: header.baseOffset, wroteAt: now) : nil
-        // A leader has compacted batches away, and with them what they told of their producers.
+        // A filler means that the leader compacted batches away, and their producer state with them.
         if header.isFiller { producers.hasForgotten = true }
         staging.entries.append(
             Staging.Entry(
@@ -151,17 +152,17 @@ extension PartitionLog {
 // MARK: Write
 
 extension PartitionLog {
-    /// Writes all that was staged since the last call, if anything: one vectored write, more only where segments change.
+    /// Writes everything staged since the last call, with one vectored write per segment.
     ///
-    /// - Throws: `.disk` when the disk refused. What was not written is undone: offsets, producer states, epochs and file
-    ///   bytes are as before its `append`. `writtenOffset` tells what stayed: nothing, unless a segment change lay
-    ///   between two writes.
+    /// - Throws: `.disk` if a write failed. The unwritten batches are undone: offsets, producer states, epochs and file
+    ///   bytes are as before their `append`. `writtenOffset` tells which batches stayed: none, unless a write before a
+    ///   segment roll had already succeeded.
     public mutating func writeStaged(on disk: any Disk) throws(LogFault) {
         var unwanted = WrittenBatches?.none
         try writeStaged(on: disk, keeping: &unwanted)
     }
 
-    /// As `writeStaged(on:)`; what was written is then in `written`, if that is there.
+    /// Like `writeStaged(on:)`, and also moves the written batches into `written` unless that is nil.
     public mutating func writeStaged(on disk: any Disk, keeping written: inout WrittenBatches?) throws(LogFault) {
         do throws(LogFault) { try flushStaged(on: disk, keeping: &written) } catch {
             discardStaged()
@@ -169,7 +170,7 @@ extension PartitionLog {
         }
     }
 
-    /// As `writeStaged`, but what was not written stays staged.
+    /// Like `writeStaged`, but after a failure the unwritten batches stay staged.
     mutating func flushStaged(on disk: any Disk, keeping written: inout WrittenBatches?) throws(LogFault) {
         guard hasStaged else { return }
         try checkInService()
@@ -235,7 +236,7 @@ extension PartitionLog {
         }
     }
 
-    /// Leaves the mark out where no space is reserved for it: behind the last batch that a segment holds, or on a full disk.
+    /// Omits the mark if no space is reserved for it, which happens at the end of a full segment and on a full disk.
     private mutating func writeMark(of last: BatchHeader, endingAt end: Int64) {
         let start = DurabilityMark.position(behind: end)
         guard start + Int64(DurabilityMark.byteCount) <= segments[segments.count - 1].reservedByteCount else { return }
@@ -257,8 +258,8 @@ extension PartitionLog {
         if let aborted = entry.aborted { segments[active].aborted?.append(aborted) }
     }
 
-    /// Takes away what a failed write may have left, durably and by a call that waits: recovery must not find it behind later batches,
-    /// and a power cut must not bring it back among their sectors or before the next segment.
+    /// Durably truncates whatever a failed write left behind, blocking on the disk. Otherwise recovery could find those
+    /// bytes after later batches, or a power cut could bring them back among later sectors or before the next segment.
     mutating func cutBack(on disk: any Disk) throws(DiskFault) {
         let active = segments.count - 1
         guard let file = segments[active].file else { preconditionFailure("the active segment has no file") }
@@ -271,8 +272,8 @@ extension PartitionLog {
         mustCut = false
     }
 
-    /// Reserves space in steps that double while the partition is busy, early enough for a mark behind `end`; only what is needed on
-    /// a disk that is nearly full.
+    /// Reserves space up to `end` plus a durability mark, in steps that double while the partition is busy. On a nearly
+    /// full disk it reserves only what the batches need.
     private mutating func reserve(upTo end: Int64, on disk: any Disk) throws(DiskFault) {
         let active = segments.count - 1
         let marked = min(end + DurabilityMark.reachByteCount, configuration.segmentByteCountMax)
@@ -297,9 +298,9 @@ extension PartitionLog {
 // MARK: Roll
 
 extension PartitionLog {
-    /// Ends the active segment at its real size and begins the next, with the producers as they were in between.
+    /// If `entry` begins a segment, trims the active one to its real size and starts the next with a producer snapshot.
     private mutating func rollIfDue(before entry: Staging.Entry, on disk: any Disk) throws(DiskFault) {
-        // An attempt to write that failed behind the roll has begun the segment.
+        // The segment may already exist, if an earlier attempt rolled and then failed to write.
         guard let snapshot = entry.snapshot, segments[segments.count - 1].baseOffset < entry.header.baseOffset else {
             return
         }
@@ -343,7 +344,7 @@ extension PartitionLog {
         try storeAborted(ofSegment: number, on: disk)
     }
 
-    /// Remembers that a closed segment's index is in memory, and drops the one loaded longest ago beyond four.
+    /// Records that a closed segment's index is in memory. At most four are kept; the one loaded first is evicted.
     mutating func keepIndex(ofSegment number: Int) {
         loadedIndexes.append(segments[number].baseOffset)
         guard loadedIndexes.count > 4 else { return }
@@ -355,7 +356,7 @@ extension PartitionLog {
 }
 
 extension LogConfiguration {
-    /// `segment.ms` less this segment's share of the jitter.
+    /// `segment.ms` minus this segment's jitter.
     func segmentAgeMax(of segment: Offset) -> Int64 {
         guard segmentJitterMilliseconds > 0 else { return segmentMilliseconds }
         var entropy = Entropy(seed: jitterSeed ^ UInt64(bitPattern: segment.rawValue))

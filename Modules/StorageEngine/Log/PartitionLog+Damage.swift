@@ -3,20 +3,20 @@
 internal import Primitives
 
 extension PartitionLog {
-    /// What a reader is told who met something at `position` that is no batch in its place.
+    /// The error for a reader that found something other than the expected batch at `position`.
     mutating func refusal(at position: Int64, inSegment number: Int, on disk: any Disk) -> ReadRefusal {
         do throws(DiskFault) {
             return .damaged(try noteDamage(metAt: position, inSegment: number, on: disk))
         } catch { return .disk(error) }
     }
 
-    /// Checks a segment in which something was met at `position` that is no batch in its place, up to there, and takes
-    /// note of its damage. Waits for the disk.
+    /// Verifies a segment up to `position`, where a reader did not find the expected batch, and records any damage.
+    /// Blocks on the disk.
     ///
-    /// - Parameter place: Of the batch that is to blame. Nil where the way there went by headers: a wrong length or offset
-    ///   leads astray and shows only behind the batch that has it, so all is checked from the segment's beginning.
-    /// - Returns: The damage that was met. Where all is good, and only the way there was wrong, one without bytes that
-    ///   is not noted.
+    /// - Parameter place: The position of the suspect batch. Pass nil if `position` was reached by following headers: a
+    ///   corrupt length or offset shows only after its batch, so the segment is then verified from its beginning.
+    /// - Returns: The damage found. If the data is intact and only the lookup was wrong, an empty damage that is not
+    ///   recorded.
     mutating func noteDamage(
         metAt position: Int64, from place: RecentPositions.Place? = nil, inSegment number: Int, on disk: any Disk
     ) throws(DiskFault) -> LogDamage {
@@ -29,7 +29,7 @@ extension PartitionLog {
                 try scrub.verifyNext(byteCountMax: 1 << 20, on: disk)
             }
         } catch {
-            // A sector that cannot be read hides nothing that lies before it.
+            // Keep the damage found before the unreadable sector.
             note(scrub)
             throw error
         }
@@ -42,7 +42,7 @@ extension PartitionLog {
             offsets: segment.baseOffset..<segment.baseOffset, evidence: .noBatch)
     }
 
-    /// Takes note of damage, once: what lies within known damage is no news, and wider damage replaces what it holds.
+    /// Records damage unless it lies within known damage. Wider damage replaces any that it contains.
     mutating func note(_ damage: LogDamage) {
         guard !damages.contains(where: { $0.includes(damage) }) else { return }
         damages.removeAll { damage.includes($0) }
@@ -51,7 +51,7 @@ extension PartitionLog {
             segments[number].verified.remove(damage.position..<damage.position + damage.byteCount)
         }
         damages.sort { ($0.segment, $0.position) < ($1.segment, $1.position) }
-        // Places behind it may have been found by its length.
+        // Cached positions after the damage may have been computed from a corrupt length.
         recent.forgetAll()
     }
 }

@@ -14,22 +14,22 @@ public struct DiscardableRecords: Hashable, Sendable {
         public internal(set) var recordCount: Int64
     }
 
-    /// Of the first batch that goes: a batch goes whole.
+    /// The base offset of the first batch that would be dropped. Batches are dropped whole.
     public internal(set) var from: Offset
     public internal(set) var end: Offset
     public internal(set) var recordCount: Int64 = 0
     /// The latest time of any record; `.none` without records.
     public internal(set) var lastTimestamp = Timestamp.none
-    /// By id and epoch; records without a producer are counted above alone.
+    /// Sorted by id and epoch. Records without a producer appear only in `recordCount`.
     public internal(set) var producers: [Producer] = []
-    /// Batches of producers beyond the bound.
+    /// The number of batches whose producers are not listed because of `producerCountMax`.
     public internal(set) var leftOutBatchCount = 0
 }
 
 extension PartitionLog {
-    /// What `truncateDiscarding(from:)` would drop. Changes nothing but which indexes are in memory.
+    /// Describes what `truncateDiscarding(from:)` would drop, without changing the log's contents.
     ///
-    /// - Parameter producerCountMax: Most producers to tell apart.
+    /// - Parameter producerCountMax: The most producers to list.
     /// - Complexity: O(batches of the segments concerned), each a read of its header.
     public mutating func describeDiscarding(
         from offset: Offset, producerCountMax: Int, on disk: any Disk
@@ -47,7 +47,7 @@ extension PartitionLog {
         return found
     }
 
-    /// Where the first record of an epoch, or of a later one, stands or will stand.
+    /// The offset of the first record in `epoch` or a later one; the log end offset if there is none yet.
     public func startOffset(ofEpochsFrom epoch: LeaderEpoch) -> Offset {
         epochs.entries.first { $0.epoch >= epoch }?.startOffset ?? logEndOffset
     }

@@ -56,7 +56,7 @@ extension PartitionLog {
         return bytes
     }
 
-    /// The active segment's index, read from its files or rebuilt. Waits for the device: for opening.
+    /// Reads the active segment's index from its files, or rebuilds it. Blocks on the disk, so it is only for opening.
     mutating func loadedIndex(ofSegment number: Int, on disk: any Disk) throws(DiskFault) -> SegmentIndex {
         if let offsets = try LogFiles.read(path(segments[number], LogFiles.index), on: disk),
             let times = try LogFiles.read(path(segments[number], LogFiles.timeIndex), on: disk),
@@ -82,7 +82,7 @@ extension PartitionLog {
         return index
     }
 
-    /// Makes an index anew from the headers, over damage that is known. Waits for the disk.
+    /// Rebuilds an index from the batch headers, skipping known damage. Blocks on the disk.
     mutating func rebuildIndex(ofSegment number: Int, on disk: any Disk) throws(DiskFault) {
         var copy = Segment(baseOffset: segments[number].baseOffset)
         let configuration = configuration

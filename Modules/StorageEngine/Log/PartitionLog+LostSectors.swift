@@ -4,8 +4,8 @@ internal import Primitives
 internal import RecordBatch
 
 extension PartitionLog {
-    /// Cuts the log where a power cut kept a later sector and lost an earlier one, as it cuts any torn tail: nothing there was durable,
-    /// and so nothing behind it.
+    /// Truncates the log where a power cut lost one sector but kept a later one. This is a torn tail like any other:
+    /// the lost sector was not yet durable, so neither was anything after it.
     mutating func cutLostSector(on disk: any Disk) throws(DiskFault) {
         guard configuration.cutsLostSectors else { return }
         let vouched = max(durableOffset, provenOffset)
@@ -30,11 +30,11 @@ extension PartitionLog {
 }
 
 extension SegmentScanner {
-    /// Whether the file lacks a sector of the batches that belong between `position` and `end`: it reads as before they were
-    /// written, or the file ends too early.
+    /// Whether a sector of the batches between `position` and `end` was never written: it still has its earlier
+    /// contents, or the file ends before it.
     ///
-    /// That is what a power cut leaves; a flipped bit or a garbled sector is not.
-    /// - Parameter offset: Of the first record there.
+    /// A power cut causes this; a flipped bit or a garbled sector does not.
+    /// - Parameter offset: The offset of the first record at `position`.
     mutating func lacksSector(
         from position: Int64, to end: Int64, of offset: Offset, on disk: any Disk
     ) throws(DiskFault) -> Bool {
@@ -43,7 +43,8 @@ extension SegmentScanner {
         var start = position
         while start < min(end, byteCount) {
             let next = min((start / sectorByteCount + 1) * sectorByteCount, byteCount)
-            // The batch behind the hole has its sector, but for first bytes of its offset that are zeros anyway.
+            // A sector that also holds the start of the next intact batch was written, unless it holds only the leading
+            // bytes of that batch's offset, which are zero anyway.
             guard next < end + 8 else { return false }
             let count = next - start
             let isOffset = start == position && count < 8 && offset.rawValue >> (64 - 8 * count) == 0
@@ -64,7 +65,7 @@ extension SegmentScanner {
         } catch { return false }
     }
 
-    /// Zeros, but for the mark of an earlier write.
+    /// Whether the range is all zeros, apart from the durability mark of an earlier write at its start.
     private mutating func isUnwritten(from start: Int64, to end: Int64, on disk: any Disk) throws(DiskFault) -> Bool {
         let rest = start + Int64(DurabilityMark.byteCount)
         let isMarked = rest <= end ? try mark(at: start, on: disk) != nil : false

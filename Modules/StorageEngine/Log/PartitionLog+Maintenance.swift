@@ -6,14 +6,14 @@ internal import RecordBatch
 // MARK: Retention
 
 extension PartitionLog {
-    /// Size from which an active segment that was trimmed away whole is worth a new one, which costs a few synchronizes: some
-    /// clients trim every partition twice a minute.
+    /// An active segment that lies wholly below the log start is replaced only from this size on. Rolling costs a few
+    /// synchronizes, and some clients trim every partition twice a minute.
     private static let trimmedByteCountMin: Int64 = 1 << 20
 
-    /// Decides which whole segments lie beyond `retention.ms` or `retention.bytes`, or before the log start; never past `bound`.
+    /// Decides which segments exceed `retention.ms` or `retention.bytes` or lie before the log start, up to `bound`.
     ///
-    /// A segment is as old as its newest record. The active one may go too, when all its records are too old, when
-    /// `retention.bytes` is 0, or when it is large and none of its records can be read any more.
+    /// A segment is as old as its newest record. The active segment is removed too if all its records are too old, if
+    /// `retention.bytes` is 0, or if it is large and lies wholly before the log start.
     /// - Parameter bound: Usually the high watermark.
     public func retention(at now: Timestamp, below bound: Offset) -> RetentionDecision {
         var excess = configuration.retentionByteCount.map { byteCount - $0 } ?? 0
@@ -36,7 +36,7 @@ extension PartitionLog {
 
     private func isTooOld(_ segment: Segment, at now: Timestamp) -> Bool {
         guard let retention = configuration.retentionMilliseconds else { return false }
-        // Without a usable time of its records, a segment is as old as its first append.
+        // If its records have no usable timestamp, a segment is as old as its first append.
         let newest = max(segment.largestTimestamp.timestamp, .none)
         let age = newest == .none ? segment.firstAppend : newest
         return age != .none && age.advanced(byMilliseconds: retention) < now
@@ -54,7 +54,7 @@ extension PartitionLog {
         try advanceLogStart(to: decision.newLogStart, at: now, on: disk)
     }
 
-    /// Moves the first readable offset (DeleteRecords), durably; never back, never past `logEndOffset`.
+    /// Durably advances the log start offset (DeleteRecords). It never moves backwards or past `logEndOffset`.
     ///
     /// Segments that lie wholly before it are taken out of service.
     public mutating func advanceLogStart(to offset: Offset, at now: Timestamp, on disk: any Disk) throws(LogFault) {
@@ -97,19 +97,19 @@ extension PartitionLog {
         }
     }
 
-    /// When `purgeRemoved` has something to do next; nil while no file waits.
+    /// When the next removed file is due for `purgeRemoved`; nil if there is none.
     public var nextPurge: Timestamp? {
         removedFiles.first?.since.advanced(byMilliseconds: configuration.fileDeleteDelayMilliseconds)
     }
 
-    /// Bytes of the files that are `.deleted` and still there.
+    /// The total size of the `.deleted` files that are still on disk.
     public func removedByteCount(on disk: any Disk) -> Int64 {
         removedFiles.reduce(0) { $0 + LogFiles.byteCount(of: $1.path, on: disk) }
     }
 
     /// Submits the deletion of files that have been `.deleted` for `file.delete.delay.ms`.
     ///
-    /// - Parameter nextTicket: Gives one ticket for each submission; their outcomes need no answer.
+    /// - Parameter nextTicket: Returns a ticket for each submission. The caller may ignore their completions.
     public mutating func purgeRemoved(at now: Timestamp, on disk: any Disk, nextTicket: () -> DiskTicket) {
         let delay = configuration.fileDeleteDelayMilliseconds
         while let first = removedFiles.first, first.since.advanced(byMilliseconds: delay) <= now {
@@ -128,8 +128,8 @@ extension PartitionLog {
 
     /// Writes indexes, epochs, producers and the recovery point, so that recovery scans only what follows.
     ///
-    /// While records are on their way to the device, a first call takes the state and a later one, when all of it is
-    /// durable, writes it; so nothing waits for the data.
+    /// If some records are not yet durable, one call captures the state and a later call writes it once they are. This
+    /// way a checkpoint never waits for record data.
     /// - Returns: Whether a checkpoint was written.
     @discardableResult
     public mutating func writeCheckpoint(on disk: any Disk) throws(LogFault) -> Bool {
@@ -175,7 +175,7 @@ extension PartitionLog {
     private mutating func write(_ checkpoint: LogCheckpoint, on disk: any Disk) throws(LogFault) {
         if !folderIsDurable { try makeNamesDurable(on: disk) }
         do throws(DiskFault) {
-            // For Kafka's tools; recovery takes the epochs from the checkpoint.
+            // This file is only for Kafka's tools; recovery takes the epochs from the checkpoint.
             try LogFiles.overwrite(
                 path(LogFiles.leaderEpochs), with: LeaderEpochs.fileText(of: checkpoint.epochs), on: disk)
             try LogFiles.replace(path(LogFiles.checkpoint), with: checkpoint.encoded, on: disk)

@@ -4,14 +4,14 @@ public import Primitives
 internal import RecordBatch
 
 extension PartitionLog {
-    /// Finds the batches from `start` on, at most one segment's.
+    /// Finds the batches from `start` on, within one segment.
     ///
     /// - Parameters:
-    ///   - byteCountMax: Bound of the slice. A first batch larger than it is given whole if `minOneBatch`.
-    ///   - bound: Batches that hold this offset or a later one are left out: the high watermark.
+    ///   - byteCountMax: The slice's size limit. With `minOneBatch`, the first batch is returned even if it is larger.
+    ///   - bound: Usually the high watermark. Batches that contain this offset or a later one are left out.
     /// - Returns: Nil when `start` is at or beyond `bound`, or the first batch does not fit.
-    /// - Throws: `.cold` when the way needs bytes from the device. Reads that go on where a verified one ended,
-    ///   and those of the last 256 batches, never do.
+    /// - Throws: `.cold` if the lookup needs bytes that are not cached. That never happens for a read that continues
+    ///   where a verified one ended, or for the last 256 batches.
     public mutating func locate(
         from start: Offset, byteCountMax: Int, below bound: Offset, minOneBatch: Bool, on disk: any Disk
     ) throws(ReadRefusal) -> LogSlice? {
@@ -21,7 +21,7 @@ extension PartitionLog {
                 return try slice(
                     from: start, byteCountMax: byteCountMax, below: bound, minOneBatch: minOneBatch, on: disk)
             } catch {
-                // Damage that was met just now ends the slice from now on: what lies before it is good.
+                // If this attempt found new damage, retry: the slice now ends before it, and that part is intact.
                 guard case .damaged = error, damages != known else { throw error }
             }
         }
@@ -46,38 +46,39 @@ extension PartitionLog {
         guard end.position > first.position else { return nil }
         let cut = try cut(first, end, byteCountMax: byteCountMax, minOneBatch: minOneBatch, number, on: disk)
         guard let cut else {
-            // A first batch is given whole, so none lies there: a reader that is not told would wait for ever.
+            // With `minOneBatch` an empty result means a corrupt batch. Report it, or the reader would wait forever.
             if minOneBatch { throw refusal(at: first.position, inSegment: number, on: disk) }
             return nil
         }
-        // A wrong length may have led there: from bytes that are not verified `verify` takes note of the end.
+        // Cache the end only if the bytes are verified, because a length may be corrupt. Otherwise `verify` caches it.
         if segments[number].verified.covers(first.position..<cut.position) { recent.noteCursor(cut) }
         return LogSlice(
             file: file, position: first.position, byteCount: Int(cut.position - first.position),
             baseOffset: first.offset, nextOffset: cut.offset)
     }
 
-    /// Whether the bytes of a slice are known to be what was written. Others must pass `verify` before anybody gets them.
+    /// Whether a slice is known to be intact. If not, it must pass `verify` before it is sent to a consumer or
+    /// follower.
     public func isVerified(_ slice: LogSlice) -> Bool {
         segments[segmentNumber(holding: slice.baseOffset)].verified
             .covers(slice.position..<slice.position + Int64(slice.byteCount))
     }
 
-    /// Takes note that a slice has to come from the device again: it may have changed there since it was verified.
+    /// Marks a slice as unverified because it must be read from the device again, where it may have been corrupted.
     public mutating func doubt(_ slice: LogSlice) {
         doubt(slice.position, byteCount: slice.byteCount, inSegment: segmentNumber(holding: slice.baseOffset))
     }
 
-    /// What the system reads ahead, at most, comes into the page cache as well.
+    /// Also marks the largest range that the kernel may read ahead, because that enters the page cache too.
     mutating func doubt(_ position: Int64, byteCount: Int, inSegment number: Int) {
         let readAheadByteCount: Int64 = 4 << 20
         segments[number].verified.remove(position..<position + Int64(byteCount) + readAheadByteCount)
     }
 
-    /// Checks every batch of a slice as it was read. Where one does not check, damage is noted, and the slice has to be
-    /// located anew: it ends before the damage then, or is refused. Waits for the disk in that case.
+    /// Verifies every batch in the `bytes` read for a slice. If one is corrupt, this blocks on the disk and records the
+    /// damage. The caller must then locate the slice again: it will end before the damage, or be refused.
     ///
-    /// - Returns: Whether all is as it was written.
+    /// - Returns: Whether all batches are intact.
     public mutating func verify(
         _ bytes: SharedBytes, of slice: LogSlice, on disk: any Disk
     ) throws(ReadRefusal) -> Bool {
@@ -93,7 +94,7 @@ extension PartitionLog {
             next = header.nextOffset
         }
         let isWhole = position == slice.byteCount
-        // Cut or removed since it was located: what is there now is something else.
+        // The segment was truncated or removed since the slice was located, so the result does not apply to it.
         guard segments[number].file == slice.file, slice.nextOffset <= segments[number].nextOffset else {
             return isWhole
         }
@@ -104,7 +105,7 @@ extension PartitionLog {
             return true
         }
         do throws(DiskFault) {
-            // What was read while it was mended is not damaged.
+            // Check again on disk, because the read may have raced with a repair.
             if try !holdsBatch(stop, inSegment: number, on: disk) {
                 _ = try noteDamage(metAt: stop.position, from: stop, inSegment: number, on: disk)
             }
@@ -138,7 +139,8 @@ extension PartitionLog {
         max(0, segments.partitioningIndex { $0.baseOffset > offset } - 1)
     }
 
-    /// Shortens a slice to `byteCountMax`, at the best batch start that is known or found in a few steps.
+    /// Shortens a slice to `byteCountMax`, ending it at a batch boundary that is already known or takes few reads to
+    /// find.
     private mutating func cut(
         _ first: RecentPositions.Place, _ end: RecentPositions.Place, byteCountMax: Int, minOneBatch: Bool,
         _ number: Int, on disk: any Disk
@@ -149,12 +151,12 @@ extension PartitionLog {
         if let known = recent.last(in: positions, of: first.segment), known.position > best.position {
             best = known
         } else if let indexed = segments[number].index?.last(in: positions), indexed > best.position,
-            // A stale index leads to anything: then only the looks that follow find more.
+            // A stale index can point anywhere. Ignore it then, and rely on the header reads below.
             let header = try plausibleHeader(at: indexed, inSegment: number, on: disk), header.baseOffset > first.offset
         {
             best = .init(offset: header.baseOffset, segment: first.segment, position: indexed)
         }
-        // Batches between two known starts: worth a few looks, not a walk through thousands.
+        // Try to include a few more batches, but do not walk through thousands.
         for _ in 0..<16 {
             let header = try header(at: best.position, inSegment: number, on: disk)
             let next = best.position + Int64(header.totalByteCount)
@@ -169,13 +171,13 @@ extension PartitionLog {
         return best == first ? nil : best
     }
 
-    /// Where the last batch ends that lies wholly below `limit`, and before any damage that follows `first`.
+    /// The end of the last batch that lies wholly below `limit` and before any damage that follows `first`.
     private mutating func endPlace(
         below limit: Offset, after first: RecentPositions.Place, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> RecentPositions.Place {
         let segment = segments[number]
         if let damage = damages.first(where: {
-            // Damage without bytes, a lost end, lies where the first batch after it begins.
+            // Empty damage (a lost end) has the same position as the first batch after it.
             $0.segment == segment.baseOffset && $0.position >= first.position && $0.offsets.lowerBound <= limit
                 && $0.offsets.lowerBound >= first.offset
         }) {
@@ -191,7 +193,7 @@ extension PartitionLog {
 // MARK: Finding batches
 
 extension PartitionLog {
-    /// Where the batch begins that holds `offset`.
+    /// The start of the batch that contains `offset`.
     mutating func place(
         of offset: Offset, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> RecentPositions.Place {
@@ -201,17 +203,17 @@ extension PartitionLog {
         if offset == base, !isDamaged(beginning) { return beginning }
         try loadIndex(ofSegment: number, on: disk)
         if let place = try walk(to: offset, inSegment: number, on: disk).place { return place }
-        // A stale index leads astray as a bad batch does: only with a fresh one is it the batch.
+        // A stale index looks just like a corrupt batch. Retry with a rebuilt index before blaming the batch.
         let (found, stop) = try walkAfresh(to: offset, inSegment: number, on: disk)
         if let found { return found }
         let refusal = refusal(at: stop, inSegment: number, on: disk)
         try checkUndamaged(offset)
-        // Over damage that is known the way goes on, or else there is none.
+        // The damage is now known, so a walk can skip it. If that fails too, the offset is unreachable.
         guard let place = try walkAfresh(to: offset, inSegment: number, on: disk).place else { throw refusal }
         return place
     }
 
-    /// As `walk`, with an index that is made anew.
+    /// Like `walk`, after rebuilding the index.
     private mutating func walkAfresh(
         to offset: Offset, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> (place: RecentPositions.Place?, stop: Int64) {
@@ -219,9 +221,9 @@ extension PartitionLog {
         return try walk(to: offset, inSegment: number, on: disk)
     }
 
-    /// Goes from header to header, from the last known batch before `offset`.
+    /// Walks the batch headers, starting from the last known batch before `offset`.
     ///
-    /// - Returns: The batch that holds it, or else where the way ended at something that is no batch in its place.
+    /// - Returns: The batch that contains `offset`, or else the position where the expected batch was not found.
     private mutating func walk(
         to offset: Offset, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> (place: RecentPositions.Place?, stop: Int64) {
@@ -259,12 +261,12 @@ extension PartitionLog {
         throw refusal(at: position, inSegment: number, on: disk)
     }
 
-    /// What reads as a header at `position`, from the page cache only; nil where nothing does.
+    /// Parses a header at `position` from the page cache only; nil if the bytes are not a plausible header.
     private mutating func plausibleHeader(
         at position: Int64, inSegment number: Int, on disk: any Disk
     ) throws(ReadRefusal) -> BatchHeader? {
         let file = try openFile(ofSegment: number, on: disk)
-        // No read makes bytes warm that a short file has lost.
+        // Bytes beyond the end of a short file can never be cached, so they must not be reported as cold.
         let left = min(segments[number].byteCount, segments[number].reservedByteCount) - position
         guard left >= Int64(BatchHeader.byteCount) else { return nil }
         let bytes: SharedBytes?
@@ -287,7 +289,7 @@ extension PartitionLog {
         do throws(DiskFault) { return try openCheckedFile(ofSegment: number, on: disk) } catch { throw .disk(error) }
     }
 
-    /// Opens a segment's file where it is closed, and looks whether it is as long as it should be.
+    /// Opens a segment's file if necessary, and records damage if it is shorter than expected.
     @discardableResult
     mutating func openCheckedFile(
         ofSegment number: Int, on disk: any Disk
@@ -302,7 +304,7 @@ extension PartitionLog {
         return file
     }
 
-    /// A closed file has lost its end: finds the first batch that is not whole. Waits for the disk.
+    /// Records the damage of a file that has lost its end, from the first incomplete batch on. Blocks on the disk.
     private mutating func noteShortFile(ofSegment number: Int, on disk: any Disk) throws(DiskFault) {
         let segment = segments[number]
         var (position, next): (Int64, Offset) = (0, segment.baseOffset)

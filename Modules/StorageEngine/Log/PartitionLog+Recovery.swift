@@ -4,7 +4,7 @@ internal import Primitives
 internal import RecordBatch
 
 extension PartitionLog {
-    /// Brings the log to the state its files prove. Doing it twice changes nothing the second time.
+    /// Restores the log's state from its files. Recovery is idempotent.
     mutating func recover(at now: Timestamp, on disk: any Disk) throws(OpenFault) {
         try identify(on: disk)
         do throws(DiskFault) {
@@ -23,10 +23,10 @@ extension PartitionLog {
         }
     }
 
-    /// Proves that the folder was made for this partition, or makes it.
+    /// Checks that the folder belongs to this partition, or creates it.
     ///
-    /// What is made is durable with the first record (`makeNamesDurable`), not before: metadata knows which partitions
-    /// exist, and a folder that a crash takes away before has lost nothing that was acknowledged.
+    /// A new folder becomes durable only with its first record (`makeNamesDurable`). The cluster metadata knows which
+    /// partitions exist, so losing the folder in an earlier crash loses nothing that was acknowledged.
     private func identify(on disk: any Disk) throws(OpenFault) {
         let metadata: SharedBytes?
         do throws(DiskFault) {
@@ -34,14 +34,15 @@ extension PartitionLog {
             metadata = try LogFiles.read(path(LogFiles.partitionMetadata), on: disk)
             let names = try disk.list(folder)
             if PartitionMetadata.isUnfinished(metadata), !names.contains(LogFiles.checkpoint) {
-                // Records may lie here that were never synchronized, of this topic or an older one of the name.
+                // The folder may hold records that were never synchronized, from this topic or an older one with its
+                // name.
                 for name in names where LogFiles.areOfLog(name) { try disk.remove(path(name)) }
                 return try LogFiles.overwrite(
                     path(LogFiles.partitionMetadata), with: PartitionMetadata.encode(partition.topic), on: disk)
             }
         } catch { throw .disk(error) }
         do throws(OpenFault) { try checkOwner(metadata) } catch {
-            // The checkpoint names the partition too, and has a checksum.
+            // Fall back on the checkpoint, which also names the partition and has a checksum.
             let isOurs: Bool
             do throws(DiskFault) {
                 isOurs = try readCheckpoint(on: disk) != nil
@@ -62,7 +63,7 @@ extension PartitionLog {
         guard topic == partition.topic else { throw .foreignPartition(expected: partition, found: topic) }
     }
 
-    /// Removes what an interrupted replacement left and takes note of what waits for deletion.
+    /// Removes the files of interrupted replacements and queues the `.deleted` files for deletion.
     private mutating func clearAway(_ names: [String], at now: Timestamp, on disk: any Disk) throws(DiskFault) {
         for name in names {
             if name.hasSuffix(LogFiles.temporary) || name.hasSuffix(LogFiles.cleaned) { try disk.remove(path(name)) }
@@ -70,7 +71,7 @@ extension PartitionLog {
         }
     }
 
-    /// Finishes an exchange of segments that the checkpoint knows of, and drops one that it does not.
+    /// Completes each segment exchange that the checkpoint has committed, and discards the others.
     private mutating func settleExchanges(
         _ names: [String], _ checkpoint: inout LogCheckpoint?, at now: Timestamp, on disk: any Disk
     ) throws(DiskFault) {
@@ -86,11 +87,11 @@ extension PartitionLog {
                 try disk.remove(path(LogFiles.name(base, suffix)))
             }
             guard let entry = checkpoint?.segments.firstIndex(where: { $0.baseOffset == base }) else {
-                // Trimmed away since; or nobody knows, and a scan will tell.
+                // Either the segment was trimmed away since, or there is no checkpoint and the scan will decide.
                 if checkpoint == nil { try disk.rename(path(name), to: log) } else { try disk.remove(path(name)) }
                 continue
             }
-            // The other sources go first: the scan after this takes what it finds for segments.
+            // Remove the other sources first, because the scan that follows treats every log file as a segment.
             if let end = checkpoint?.segments[entry].nextOffset {
                 let others = names.compactMap { LogFiles.offset(in: $0, LogFiles.log) }.filter { $0 > base && $0 < end }
                 for other in others { try retire(other, at: now, on: disk) }
@@ -100,7 +101,7 @@ extension PartitionLog {
         }
     }
 
-    /// Nil when it is absent or does not check: then everything is scanned.
+    /// Returns nil if the checkpoint is absent or invalid, in which case recovery scans the whole log.
     func readCheckpoint(on disk: any Disk) throws(DiskFault) -> LogCheckpoint? {
         guard let bytes = try LogFiles.read(path(LogFiles.checkpoint), on: disk) else { return nil }
         do throws(DecodeError) {
@@ -109,7 +110,7 @@ extension PartitionLog {
         } catch { return nil }
     }
 
-    /// Takes over what the checkpoint vouches for.
+    /// Loads the state stored in the checkpoint.
     private mutating func adopt(
         _ checkpoint: LogCheckpoint?, _ bases: [Offset], on disk: any Disk
     ) throws(DiskFault) {
@@ -145,13 +146,14 @@ extension PartitionLog {
         recovery.wasClean = checkpoint.isClean
     }
 
-    /// Whether a segment's aborted transactions were learned over damage: what is in doubt for that is found when they are again.
+    /// Whether a segment's aborted transactions were collected while skipping damage. They must then be rebuilt,
+    /// because that also restores `doubts`, which is not stored.
     private func passesOverDamage(_ entry: LogCheckpoint.SegmentEntry) -> Bool {
         guard let unlearnedOffset else { return false }
         return damages.contains { $0.segment == entry.baseOffset && $0.offsets.upperBound > unlearnedOffset }
     }
 
-    /// Without a checkpoint: the producers as they were when the first segment began.
+    /// Without a checkpoint, restores the producers from the snapshot at the start of the first segment.
     private mutating func restoreProducers(before offset: Offset, on disk: any Disk) throws(DiskFault) {
         guard offset > .zero else { return }
         producers.hasForgotten = true
@@ -171,7 +173,7 @@ extension PartitionLog {
         let known = checkpoint?.segments.last?.baseOffset ?? Offset(-1)
         for base in bases where base > known { try scanWhole(base, at: now, on: disk) }
         for base in bases where base <= known && !segments.contains(where: { $0.baseOffset == base }) {
-            // Below the log start the checkpoint has dropped it already; the rename was what the crash prevented.
+            // The checkpoint has already dropped this segment below the log start; the crash only prevented the rename.
             try retire(base, at: now, on: disk)
         }
     }
@@ -188,7 +190,7 @@ extension PartitionLog {
             segments[number].nextOffset = segments[number].baseOffset
             segments[number].durableByteCount = 0
             segments[number].index = SegmentIndex()
-            // Of all its markers, also those that are gone. Without it they are looked for when all is scanned.
+            // The file also lists markers that were lost. If it is invalid, the list is rebuilt after the scan.
             segments[number].aborted = try storedAborted(ofSegment: number, on: disk)
             return
         }
@@ -204,13 +206,14 @@ extension PartitionLog {
         segment.reservedByteCount = try disk.size(of: file)
         var scanner = SegmentScanner(file, base: segment.baseOffset, byteCount: segment.reservedByteCount)
         if base != logEndOffset || logEndOffset < logStartOffset {
-            // Behind a gap, or left by a write that was undone: it counts only if it holds a batch. The epochs that the scan has
-            // learned may come from a flipped bit: no file goes for that.
+            // This file follows a gap or was left by an undone write, so keep it only if it holds a batch. Use the
+            // checkpoint's epoch: one learned by the scan may have a flipped bit, and must not cause a file's removal.
             let vouched = epochs.epoch(before: durableOffset)
             let first = try scanner.nextBatch(after: -1, from: base, epoch: vouched, on: disk)
             guard first != nil, base > logEndOffset else {
                 if first == nil { return try removeFiles(ofSegmentAt: base, on: disk) }
-                // Offsets that an earlier segment has: never written so, never cut.
+                // Its offsets overlap an earlier segment. The log never writes that, so report damage and keep the
+                // file.
                 return note(
                     LogDamage(
                         segment: base, position: 0, byteCount: segment.reservedByteCount, offsets: base..<base,
@@ -235,7 +238,7 @@ extension PartitionLog {
         while true {
             let position = segments[number].byteCount
             let next = segments[number].nextOffset
-            // Below the recovery point the checkpoint knows the epoch; the latest one began later.
+            // Below the recovery point, use the checkpoint's epoch for this offset, because the latest began later.
             let epoch = next < durableOffset ? epochs.epoch(of: next) : epochs.latest
             switch try scanner.look(at: position, for: next, epoch: epoch, on: disk) {
             case .batch(let header):
@@ -266,13 +269,14 @@ extension PartitionLog {
         }
     }
 
-    /// A flipped bit in an epoch, which no checksum covers, makes everything behind it look older than its place. Where two batches
-    /// in a row do, or the last one after a single one of the epoch, it is the epoch that is wrong: it is forgotten, and what has it
-    /// is noted as damaged.
+    /// Handles a corrupt leader epoch. The checksum does not cover the epoch, and a flipped bit can make all later
+    /// batches look stale. The latest epoch is judged wrong if the next two batches are older, or if it has only one
+    /// batch and the log's last batch follows with an older epoch. It is then dropped, and its batches are recorded as
+    /// damaged.
     private mutating func takeBackEpoch(
         contradictedAt position: Int64, for offset: Offset, _ scanner: inout SegmentScanner, on disk: any Disk
     ) throws(DiskFault) -> Bool {
-        // Those below the recovery point are from the checkpoint.
+        // Epochs below the recovery point come from the checkpoint and are trusted.
         guard let latest = epochs.entries.last, latest.startOffset >= durableOffset else { return false }
         let before = epochs.epoch(before: latest.startOffset)
         guard case .batch(let first) = try scanner.look(at: position, for: offset, epoch: before, on: disk),
@@ -289,7 +293,7 @@ extension PartitionLog {
             else { return false }
         }
         epochs.truncate(from: latest.startOffset)
-        // Something to compare the first batch of all with, until it is mended.
+        // If this was the log's first epoch, add a temporary one, so that the scrub sees the first batch as wrong.
         if before == .none { _ = epochs.note(first.partitionLeaderEpoch, at: latest.startOffset) }
         let number = segmentNumber(holding: latest.startOffset)
         _ = try noteDamage(metAt: segments[number].byteCount - 1, inSegment: number, on: disk)
@@ -323,7 +327,7 @@ extension PartitionLog {
         logEndOffset = writtenOffset
     }
 
-    /// When the file has lost bytes that were durable: says so, and never gives their offsets again.
+    /// If the file has lost durable records, records the damage and makes sure that their offsets are never reused.
     private mutating func noteLostEnd() {
         let last = segments[segments.count - 1]
         guard last.nextOffset < durableOffset else { return }
@@ -335,7 +339,7 @@ extension PartitionLog {
         missProducers(from: last.nextOffset, to: durableOffset)
     }
 
-    /// Passes over damaged batches. Who wrote those below the recovery point is known from the checkpoint.
+    /// Records that damage hides the producers of these offsets. Below the recovery point the checkpoint has them.
     private mutating func missProducers(from offset: Offset, to end: Offset) {
         guard end > durableOffset else { return }
         producers.hasForgotten = true
@@ -366,7 +370,7 @@ extension PartitionLog {
                 offsets: logEndOffset..<base, evidence: .missing))
     }
 
-    /// A segment after this one exists: cut what was reserved, unless damage makes its end uncertain.
+    /// Closes a scanned segment that has a successor. Its reserved space is cut, unless damage makes its end uncertain.
     private mutating func endSegment(on disk: any Disk) throws(DiskFault) {
         let number = segments.count - 1
         let isUncertain = damages.contains {
@@ -378,8 +382,8 @@ extension PartitionLog {
         keepIndex(ofSegment: number)
     }
 
-    /// - Parameter markEnd: Up to where the mark behind the last batch stays: until a write or a checkpoint the next recovery needs
-    ///   it again.
+    /// - Parameter markEnd: The end of the durability mark after the last batch. The mark is kept because another
+    ///   recovery needs it until the next write or checkpoint.
     private mutating func cutTail(
         ofSegment number: Int, keeping markEnd: Int64 = 0, on disk: any Disk
     ) throws(DiskFault) {
@@ -396,7 +400,8 @@ extension PartitionLog {
             try cutTail(ofSegment: segments.count - 1, keeping: markEnd, on: disk)
             try loadAborted(ofSegment: segments.count - 1, on: disk)
             if recovery.cutByteCount > 0, let file = segments[segments.count - 1].file {
-                // What was cut must not come back among the sectors of the next write, or before the next segment.
+                // The truncated bytes must not reappear among the sectors of the next write, or before the next
+                // segment.
                 try disk.synchronize(file)
             }
             try leaveLostEnd(on: disk)
@@ -408,12 +413,13 @@ extension PartitionLog {
         durableOffset = checkpoint == nil ? logStartOffset : min(durableOffset, logEndOffset)
         recovery.wasClean = recovery.wasClean && recovery.scannedByteCount == 0 && recovery.cutByteCount == 0
         checkpointIsClean = recovery.wasClean
-        // Where the damage was trimmed away nothing can be learned any more.
+        // If the damage has been trimmed away, there is nothing left to relearn.
         if let from = unlearnedOffset, !isDamaged(from: from) { unlearnedOffset = nil }
         recovery.segmentCount = segments.count
     }
 
-    /// New records go to a segment of their own: behind the lost ones in the file, what is lost could never be put back.
+    /// Starts a new segment if the last one has lost its end. New records would otherwise occupy the space that a
+    /// repair needs for the lost ones.
     private mutating func leaveLostEnd(on disk: any Disk) throws(DiskFault) {
         let last = segments[segments.count - 1]
         let isLost = damages.contains {

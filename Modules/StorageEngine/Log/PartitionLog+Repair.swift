@@ -3,15 +3,15 @@
 public import Primitives
 internal import RecordBatch
 
-/// Why bytes of a peer do not mend a damage. The log is as before.
+/// Why a peer's bytes could not repair a damage. The log is unchanged.
 public enum MendRefusal: Error, Equatable, Sendable {
-    /// Not among the log's `damages` (any more).
+    /// The damage is not, or is no longer, in the log's `damages`.
     case unknownDamage
-    /// Not whole batches with right checksums; the position counts from the first byte given.
+    /// The bytes are not whole batches with valid checksums. The position is relative to the first byte given.
     case malformed(DecodeError)
-    /// Not the damaged offsets from the first on, or not in as many bytes as they took here.
+    /// The batches do not match the damaged offsets, or their size differs from that of the damaged range.
     case doesNotFit(offsets: Range<Offset>, byteCount: Int64)
-    /// Of other leaders than the records around the damage allow.
+    /// A batch's leader epoch does not fit between those of the records around the damage.
     case wrongEpoch(LeaderEpoch, at: Offset)
     case log(LogFault)
 }
@@ -19,13 +19,13 @@ public enum MendRefusal: Error, Equatable, Sendable {
 // MARK: Mend
 
 extension PartitionLog {
-    /// Puts a peer's batches in the place of damaged bytes, durably: nothing is truncated, no offset moves.
+    /// Durably overwrites damaged bytes with a peer's batches. Nothing is truncated and no offset changes.
     ///
-    /// A log and its peer's are equal byte for byte where they have the same records, so what belongs there has exactly the
-    /// length of what is damaged. Only the lost end of a segment takes any length, unless records were appended behind
-    /// it: then they lie where the lost ones belong, and it cannot be mended. Large damage is mended piece by piece: what
-    /// is left of it is known damage of its own. What is compacted is mended whole or not at all, since a peer may have
-    /// dropped less. Waits for the disk.
+    /// Replicas store the same records as identical bytes, so the replacement must have exactly the length of the
+    /// damage. Only a segment's lost end accepts any length; if records were appended after the loss, they occupy its
+    /// space and it cannot be repaired. Large damage can be repaired in pieces, with the remainder recorded as a new
+    /// damage. Compacted ranges are repaired whole or not at all, because the peer may have dropped fewer records.
+    /// Blocks on the disk.
     /// - Parameters:
     ///   - damage: One of `damages`.
     ///   - bytes: Batches from the first offset of `damage.offsets` on, none beyond the last.
@@ -59,7 +59,8 @@ extension PartitionLog {
         }
         damages.removeAll { $0 == damage }
         if let unlearnedOffset, unlearnedOffset < last.nextOffset, headers.contains(where: \.isTransactional) {
-            // Nobody has learned how these ended before all is.
+            // The outcome of these transactions is unknown until all damage is repaired and the producers are
+            // relearned.
             doubts.append(damage.offsets.lowerBound..<last.nextOffset)
         }
         segments[number].verified.add(damage.position..<damage.position + Int64(bytes.count))
@@ -73,7 +74,7 @@ extension PartitionLog {
         return left
     }
 
-    /// Makes the file of a segment that is gone, for its batches to be put into.
+    /// Creates an empty file for a missing segment, so that its batches can be restored.
     private mutating func replaceMissingSegment(_ damage: LogDamage, on disk: any Disk) throws(MendRefusal) {
         guard damage.position == 0, damage.evidence == .missing, !damage.offsets.isEmpty,
             damage.offsets.lowerBound == damage.segment
@@ -87,7 +88,7 @@ extension PartitionLog {
         do throws(DiskFault) {
             let file = try disk.open(path(fresh, LogFiles.log), .createOrOpen)
             fresh.file = file
-            // Wherever reading ends, it ends in known damage.
+            // The file starts empty. Any read of it falls within the known damage.
             try disk.truncate(file, to: 0)
             try disk.synchronizeDirectory(folder)
         } catch {
@@ -97,7 +98,7 @@ extension PartitionLog {
         segments.insert(fresh, at: place)
     }
 
-    /// The index files of a segment end where its bytes ended before: they are made anew when a read needs them.
+    /// Drops the index of a segment that has grown by a repair. It is rebuilt when a read needs it.
     private mutating func forgetIndex(ofSegment number: Int, on disk: any Disk) {
         closeIndexFiles(ofSegment: number, on: disk)
         (segments[number].index, segments[number].storedEntryCounts) = (nil, nil)
@@ -111,7 +112,7 @@ extension PartitionLog {
             let file = try openCheckedFile(ofSegment: number, on: disk)
             try disk.write([bytes], to: file, at: damage.position)
             let end = damage.position + Int64(bytes.count)
-            // Behind the end of a closed segment may lie what a torn write left.
+            // A torn write may have left bytes after the end of a closed segment.
             let isEndOfClosed = isWhole && number < segments.count - 1 && end >= segments[number].byteCount
             if isEndOfClosed { try disk.truncate(file, to: end) }
             segments[number].reservedByteCount = try disk.size(of: file)
@@ -144,8 +145,9 @@ extension PartitionLog {
         }
         let isWhole = next == damage.offsets.upperBound
         let room = damage.byteCount - Int64(bytes.count)
-        // Of what is compacted here a peer may have more, such as a value whose tombstone is gone; of what is compacted there it
-        // has less, and nobody could fill the room that is left.
+        // Partial repair needs uncompacted data on both sides. Where this log is compacted, the peer may have more,
+        // such as a value whose tombstone is gone. Where the peer is compacted, the remaining space could never be
+        // filled.
         let isPieceAllowed = damage.offsets.lowerBound >= cleanedOffset && headers.allSatisfy(\.isOriginal)
         guard position == bytes.count, next <= damage.offsets.upperBound, !headers.isEmpty,
             isEnd || (isWhole ? room == 0 : room > 0 && isPieceAllowed)
@@ -165,14 +167,14 @@ extension PartitionLog {
 }
 
 extension BatchHeader {
-    /// Whether no pass of compaction has taken anything from the batch.
+    /// Whether the batch is untouched by compaction.
     fileprivate var isOriginal: Bool {
         deleteHorizon == nil && Int64(recordCount) == Int64(lastOffsetDelta) + 1
     }
 }
 
 extension Segment {
-    /// Takes the times of a batch that was found in the middle.
+    /// Updates the largest timestamp for a batch that was restored in the middle of the segment.
     mutating func noteTime(of header: BatchHeader) {
         guard header.maxTimestamp > largestTimestamp.timestamp, header.recordCount > 0 else { return }
         largestTimestamp = .init(
@@ -181,7 +183,7 @@ extension Segment {
 }
 
 extension LogDamage {
-    /// What is left when batches of `count` bytes were put at its beginning, the last of which ends before `next`.
+    /// The damage that remains after its first `count` bytes, up to offset `next`, were repaired.
     fileprivate func after(_ count: Int, next: Offset, isEnd: Bool) -> LogDamage? {
         guard next < offsets.upperBound else { return nil }
         return LogDamage(

@@ -4,14 +4,14 @@ public import Primitives
 internal import RecordBatch
 
 extension PartitionLog {
-    /// Stages batches that another replica has stored, as they are: offsets, leader epochs and control batches included.
+    /// Stages batches that another replica has stored, as they are: offsets, leader epochs and control batches
+    /// included.
     ///
-    /// All of them or none. Lengths, checksums, offsets and epochs are checked, the records inside are not: the leader
-    /// has validated them. Producers are noted, not checked, for the same reason. Written and made durable as after
-    /// `append`, and undone with it by `discardStaged` or a failed `writeStaged`.
+    /// Either all batches are staged or none. Lengths, checksums, offsets and epochs are checked. Records and producer
+    /// sequences are not, because the leader has validated them. The batches are written and made durable as after
+    /// `append`, and are likewise undone by `discardStaged` or a failed `writeStaged`.
     /// - Parameters:
-    ///   - bytes: One or more whole batches, the first of which begins at `logEndOffset`. The memory is kept until it is
-    ///     written.
+    ///   - bytes: One or more whole batches, starting at `logEndOffset`. The memory is retained until it is written.
     ///   - now: Wall-clock time, for producer expiry and segment age.
     /// - Complexity: O(bytes), for the checksums; no copy.
     @discardableResult
@@ -32,12 +32,13 @@ extension PartitionLog {
         return ReplicatedAppend(offsets: start..<logEndOffset, batchCount: batches.count, byteCount: bytes.count)
     }
 
-    /// Lets producers in that this log does not know, whatever number they count from: they may have written to the topic that had
-    /// its name before.
+    /// Accepts unknown producers at any sequence number, because they may have written to an earlier topic of this
+    /// name.
     public mutating func admitUnknownProducers() { producers.hasForgotten = true }
 
-    /// A marker for a transaction that is open here though its own was emptied: the leader had no record left of it. A replica
-    /// that was away for longer than `delete.retention.ms` has, and without a marker nobody could ever read on.
+    /// Replaces an emptied marker with an abort marker if its transaction is still open here. The leader empties a
+    /// marker once it has no records of the transaction, but a replica that was offline for longer than
+    /// `delete.retention.ms` still has some. Without a marker its last stable offset would never advance.
     private func restoringMarker(_ batch: Batch) -> Batch {
         let header = batch.header
         guard header.isControl, header.isEmpty, let producer = producers.state(of: header.producerID),
@@ -50,7 +51,8 @@ extension PartitionLog {
     }
 
     private func checkedBatches(in bytes: SharedBytes) throws(ReplicatedAppendRefusal) -> [Batch] {
-        // What a leader has stored must fit, whatever `segment.bytes` says by now: it gets a segment of its own.
+        // Accept any batch that the leader stored, whatever `segment.bytes` is now. An oversized one gets its own
+        // segment.
         let byteCountMax = Int64(Int32.max)
         var found: [Batch] = []
         var position = 0
@@ -79,7 +81,7 @@ extension PartitionLog {
             do throws(DecodeError) { try batch.verifyChecksum() } catch {
                 throw DecodeError(error.reason, at: position + error.position)
             }
-            // Not under the checksum: what a log could not hold, recovery would not find again.
+            // The checksum does not cover the base offset, and recovery would not find a batch with an impossible one.
             guard batch.header.baseOffset >= .zero, batch.header.baseOffset <= LogFiles.offsetMax else {
                 throw DecodeError(.invalidValue(batch.header.baseOffset.rawValue), at: position)
             }
@@ -92,8 +94,8 @@ extension PartitionLog {
 }
 
 extension Batch {
-    /// What stands for compacted offsets, from `offset` on: a leader may have compacted batches away that lie on both sides
-    /// of our end. Every other batch as it is.
+    /// Trims a filler to start at `offset`, because the leader's filler may span this replica's log end. Returns any
+    /// other batch unchanged.
     fileprivate func rest(from offset: Offset) -> Batch {
         guard header.isFiller, header.baseOffset < offset, header.nextOffset > offset else { return self }
         return .filler(offset..<header.nextOffset, leaderEpoch: header.partitionLeaderEpoch)

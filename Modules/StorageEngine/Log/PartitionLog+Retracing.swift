@@ -3,16 +3,16 @@
 internal import Primitives
 internal import RecordBatch
 
-// What a log knows of its producers and transactions follows every batch. Where it is lost, or belongs to another end, it is
-// learned from the batches again.
+// Producer and transaction state is normally updated with each batch. When it is lost, or the log's end has changed, it
+// is rebuilt by replaying the stored batches.
 
 extension PartitionLog {
-    /// Learns again what a segment's batches tell, over damage: what that hides is learned when it is mended. Rot that nobody had
-    /// noticed is noted. Waits for the disk.
+    /// Replays a segment's batches, skipping damage; the skipped state is learned after a repair. Records any new
+    /// corruption that it finds. Blocks on the disk.
     ///
     /// - Parameters:
-    ///   - offset: Batches that reach beyond it are left out; nil: none.
-    ///   - producers: As they were when the segment began; then as they were after these batches.
+    ///   - offset: If not nil, batches that reach beyond it are left out.
+    ///   - producers: On entry, the state at the start of the segment; on return, the state after these batches.
     /// - Returns: A segment of these batches, with its indexes and without files.
     mutating func retrace(
         segment number: Int, before offset: Offset? = nil, noting producers: inout ProducerStates,
@@ -36,7 +36,7 @@ extension PartitionLog {
             if let rot, try noteDamage(metAt: rot, inSegment: number, on: disk).byteCount > 0 { continue }
             producers = states
             for hidden in damages where hidden.segment == found.baseOffset && !hidden.offsets.isEmpty {
-                // Damage behind the last batch that counts hides nothing that does.
+                // Damage after the last replayed batch hides nothing that matters here.
                 guard offset == nil || hidden.offsets.lowerBound < found.nextOffset else { continue }
                 producers.hasForgotten = true
                 passOver(from: hidden.offsets.lowerBound, knowing: producers)
@@ -45,7 +45,7 @@ extension PartitionLog {
         }
     }
 
-    /// Takes note that producers were learned without damaged batches, the first of them at `offset`.
+    /// Records that the producer state was built without the damaged batches from `offset` on.
     mutating func passOver(from offset: Offset, knowing producers: ProducerStates) {
         unlearnedOffset = min(unlearnedOffset ?? offset, offset)
         guard let first = producers.transactions.firstOffset(undecidedAt: offset), first < offset,
@@ -54,16 +54,17 @@ extension PartitionLog {
         doubts.append(first..<offset)
     }
 
-    /// The damage that has to be mended before anybody can tell what was committed of a range; nil when all is known.
+    /// The damage that must be repaired before the transaction outcomes in a range are known; nil if they are all
+    /// known.
     func damageThatDecides(from start: Offset, to end: Offset) -> LogDamage? {
         guard let doubt = doubts.first(where: { $0.lowerBound < end && $0.upperBound > start }) else { return nil }
         let unlearned = min(unlearnedOffset ?? doubt.lowerBound, doubt.lowerBound)
         return damages.first { $0.offsets.upperBound > unlearned }
     }
 
-    /// Goes from header to header, over damage that is known, until `visit` returns false or there is no header.
+    /// Visits each batch header, skipping known damage, until `visit` returns false or no valid header follows.
     ///
-    /// - Returns: The position at which something was met that is no batch in its place.
+    /// - Returns: The position at which the expected batch was not found; nil if the walk ended normally.
     @discardableResult
     mutating func walk(
         segment number: Int, on disk: any Disk, _ visit: (BatchHeader, _ position: Int64) throws(DiskFault) -> Bool
@@ -85,7 +86,7 @@ extension PartitionLog {
             let header: BatchHeader
             do throws(DecodeError) { header = try BatchHeader(parsing: bytes) } catch { return position }
             guard header.baseOffset == next, header.lastOffsetDelta >= 0,
-                // The last offset of garbled bytes may be no number at all.
+                // With garbled bytes, computing the last offset could overflow.
                 header.baseOffset.distance(from: segment.baseOffset) <= Int64(Int32.max - header.lastOffsetDelta)
             else { return position }
             guard try visit(header, position) else { return nil }
@@ -99,8 +100,8 @@ extension PartitionLog {
 // MARK: Producers
 
 extension PartitionLog {
-    /// The producers as they were when a segment began: from its snapshot, or from the last one before that can be read
-    /// and the batches since.
+    /// The producer state at the start of a segment: from its snapshot, or else from the latest readable earlier
+    /// snapshot plus the batches since.
     mutating func producersBefore(segment number: Int, on disk: any Disk) throws(DiskFault) -> ProducerStates {
         var first = number
         var states = try snapshot(ofSegment: first, on: disk)
@@ -114,7 +115,7 @@ extension PartitionLog {
         return found
     }
 
-    /// Nil when there is none that can be read; a log that begins at 0 had no producer before.
+    /// Returns nil if the snapshot is absent or invalid. A segment that begins at offset 0 needs none.
     private func snapshot(ofSegment number: Int, on disk: any Disk) throws(DiskFault) -> ProducerStates? {
         guard segments[number].baseOffset > .zero else { return ProducerStates() }
         guard let bytes = try LogFiles.read(path(segments[number], LogFiles.snapshot), on: disk) else { return nil }
@@ -123,9 +124,9 @@ extension PartitionLog {
         } catch { return nil }
     }
 
-    /// Finds the producers again, once all is whole that was passed over: a batch that is sent again must be known.
+    /// Rebuilds the producer state once all skipped damage is repaired, so that retried batches are seen as duplicates.
     ///
-    /// - Complexity: O(batches from there to the end), each a read of its header.
+    /// - Complexity: One header read for each batch from `unlearnedOffset`'s segment to the end of the log.
     mutating func relearnProducers(on disk: any Disk) throws(LogFault) {
         guard let from = unlearnedOffset, !isDamaged(from: from) else { return }
         do throws(DiskFault) {
@@ -137,12 +138,12 @@ extension PartitionLog {
                 (segments[number].aborted, segments[number].abortedSummary) = (aborted, nil)
                 states.evict(downTo: configuration.producerCountMax)
             }
-            // More damage came to light on the way: what is known now is more than what was found, until that is mended too.
+            // The replay found more damage. Until that is repaired too, the current state is the more complete one.
             if let hidden = unlearnedOffset, isDamaged(from: hidden) { return }
             producers = states
             (unlearnedOffset, doubts) = (nil, [])
         } catch {
-            // Appends would not know what is there already: a restart mends it anew.
+            // Appends could now miss duplicates, so fail the log. A restart repeats the repair.
             state = .failed(error)
             throw .failed(error)
         }
@@ -150,15 +151,15 @@ extension PartitionLog {
 
     func isDamaged(from offset: Offset) -> Bool { damages.contains { $0.offsets.upperBound > offset } }
 
-    /// What was written while some producers were not known does not know them either.
+    /// Rewrites a snapshot that was taken while some producers were unknown.
     private func replaceSnapshot(
         ofSegment number: Int, with states: ProducerStates, on disk: any Disk
     ) throws(DiskFault) {
         let path = path(segments[number], LogFiles.snapshot)
-        // With the next checkpoint the old file is gone for good. Of the new one, which is not synchronized, a crash may leave a
-        // part: that does not check.
+        // The next checkpoint makes this removal durable. The new file is not synchronized; if a crash leaves only part
+        // of it, its checksum fails.
         if disk.exists(path) { try disk.remove(path) }
-        // Those before compacted segments are gone for good (`removeSnapshots`).
+        // Snapshots of compacted segments must stay removed (see `removeSnapshots`).
         guard segments[number].baseOffset >= snapshotStart else { return }
         try LogFiles.overwrite(path, with: ProducerSnapshot.encode(states), on: disk)
     }

@@ -15,11 +15,11 @@ extension PartitionLog {
 
     /// Submits a synchronize of the oldest file with bytes that are not durable.
     ///
-    /// The name of a new file is made durable first, by a call that waits, once per segment; that of a new folder and its
-    /// topic id too, by two more.
-    /// - Returns: False, with nothing submitted, when one is in flight or nothing is missing. After a segment roll the
-    ///   closed file comes first: call again after each completion.
-    /// - Throws: `.disk` when nothing was begun and a later call may do better, `.failed` when the log is out of service.
+    /// Once per segment, this first blocks to make the new file's name durable. For a new folder, two more blocking
+    /// calls make its name and its topic id durable.
+    /// - Returns: False, without submitting, if a synchronize is in flight or everything is durable. After a segment
+    ///   roll the closed file goes first, so call again after each completion.
+    /// - Throws: `.disk` if nothing was started and the call can be retried; `.failed` if the log is out of service.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) throws(LogFault) -> Bool {
         guard needsSynchronize else { return false }
         let number = firstUnsettled
@@ -32,9 +32,9 @@ extension PartitionLog {
         return true
     }
 
-    /// Takes the outcome of the synchronize submitted under `ticket`; a fault puts the log out of service for good.
+    /// Handles the completion of the synchronize submitted with `ticket`. A fault fails the log until it is reopened.
     ///
-    /// Never retried: after one failure the system forgets which bytes it lost, and a second call would succeed.
+    /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed.
     public mutating func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
         guard let done = synchronizing, done.ticket == ticket else { return }
         synchronizing = nil
@@ -50,14 +50,15 @@ extension PartitionLog {
         durableOffset = max(durableOffset, done.offset)
     }
 
-    /// The first of the segments at the end that have bytes not yet durable; the last one when there is none.
+    /// The index of the first of the trailing segments that are not yet durable; the last segment if all are durable.
     private var firstUnsettled: Int {
         var number = segments.count - 1
         while number > 0, !segments[number - 1].isDurable { number -= 1 }
         return number
     }
 
-    /// - Postcondition: whoever finds a record here after a crash finds out whose it is.
+    /// - Postcondition: The segments' names and the topic id are durable, so recovery can attribute every record it
+    ///   finds.
     mutating func makeNamesDurable(on disk: any Disk) throws(LogFault) {
         do throws(DiskFault) {
             if !folderIsDurable {
@@ -68,7 +69,7 @@ extension PartitionLog {
             try disk.synchronizeDirectory(folder)
             if !folderIsDurable { try disk.synchronizeDirectory("") }
         } catch {
-            // What could not be opened was not synchronized either: nothing is lost by trying again.
+            // The open failed, so no synchronize was attempted and a retry is safe.
             guard !error.isOutOfDescriptors else { throw .disk(error) }
             state = .failed(error)
             throw .failed(error)
@@ -77,10 +78,10 @@ extension PartitionLog {
         for number in segments.indices { segments[number].nameIsDurable = true }
     }
 
-    /// Makes the names in the folder durable. A failure is final: the next call would succeed, whatever this one has lost.
+    /// Makes the names in the folder durable. A failure is final, because a retry would succeed even if data was lost.
     mutating func synchronizeFolder(on disk: any Disk) throws(DiskFault) {
         do throws(DiskFault) { try disk.synchronizeDirectory(folder) } catch {
-            // What could not be opened was not synchronized either.
+            // If the open failed, no synchronize was attempted and a retry is safe.
             if !error.isOutOfDescriptors { state = .failed(error) }
             throw error
         }
@@ -88,9 +89,10 @@ extension PartitionLog {
 
     /// Writes what is staged and waits until all of it is durable. For maintenance, not for the data path.
     ///
-    /// Who staged it hears of a fault from `writeStaged`, which finds there what could not be written here.
+    /// Batches that cannot be written stay staged, so that the caller that staged them gets the fault from
+    /// `writeStaged`.
     mutating func settle(on disk: any Disk) throws(LogFault) {
-        // A second synchronize would succeed, whatever the first has lost.
+        // After a failed synchronize, a second one would succeed even though data was lost.
         try checkInService()
         var unwanted = WrittenBatches?.none
         try flushStaged(on: disk, keeping: &unwanted)

@@ -6,7 +6,8 @@ internal import RecordBatch
 extension PartitionLog {
     /// The first record at or after `timestamp`, below `bound`.
     ///
-    /// Exact: the time index leads to the neighbourhood, batches and then records are looked at one by one.
+    /// The result is exact: the time index gives a starting point, and then batches and records are examined one by
+    /// one.
     /// - Throws: `.cold` when bytes have to come from the device first.
     public mutating func offset(
         atOrAfter timestamp: Timestamp, below bound: Offset, on disk: any Disk
@@ -136,7 +137,7 @@ extension PartitionLog {
             }
             return nil
         } catch {
-            // Not noted: the bytes are what was written, and no other replica has better ones.
+            // Do not record this as damage: the checksum is valid, so every replica has the same bytes.
             throw .damaged(
                 LogDamage(
                     segment: segments[number].baseOffset, position: position, byteCount: Int64(batch.bytes.count),

@@ -6,13 +6,13 @@ internal import RecordBatch
 // MARK: Markers
 
 extension PartitionLog {
-    /// Stages the control batch that ends a producer's transaction here, also where the producer has no records: from then
-    /// on older epochs of it are refused. Written and made durable as after `append`.
+    /// Stages the control batch that ends a producer's transaction. It is written even if the producer has no records
+    /// here, because it also fences the producer's older epochs. Written and made durable as after `append`.
     ///
-    /// - Returns: As `append`; a duplicate where the same marker of version 2 was written already, with the last offset of
-    ///   the log, which is not before it.
-    /// - Throws: `.invalidProducerEpoch` for a marker that comes late, `.transactionCoordinatorFenced` for one of a
-    ///   coordinator that was replaced.
+    /// - Returns: The marker's offset. If the same version 2 marker was already written, the result is a duplicate with
+    ///   the log's last offset, which is at or after the original.
+    /// - Throws: `.invalidProducerEpoch` for a late marker; `.transactionCoordinatorFenced` for one from a replaced
+    ///   coordinator.
     public mutating func appendMarker(
         _ marker: TransactionMarker, epoch: LeaderEpoch, at now: Timestamp
     ) throws(AppendRefusal) -> Appended {
@@ -47,11 +47,12 @@ extension PartitionLog {
 // MARK: What readers may know
 
 extension PartitionLog {
-    /// First offset that a reader of committed records may not have: the high watermark, or the first record of a
-    /// transaction that has no marker below it. A marker that is staged decides nothing yet.
+    /// The first offset that read_committed consumers may not read: the high watermark, or the first record of a
+    /// transaction that has no marker below the high watermark. A staged marker does not count yet.
     ///
-    /// After a restart, or a cut, it is the log's start until the high watermark has come to where the producers' snapshot was
-    /// taken: which transactions ended between the two is not known, and such an end may yet be lost with this leader.
+    /// After a restart or truncation, this is the log start until the high watermark reaches the offset of the producer
+    /// snapshot. The snapshot does not say which transactions ended in between, and those markers could still be lost
+    /// with this leader.
     public func lastStableOffset(below highWatermark: Offset) -> Offset {
         let highWatermark = min(highWatermark, writtenOffset)
         guard highWatermark >= producers.transactions.endsKnownFrom else { return logStartOffset }
@@ -59,18 +60,18 @@ extension PartitionLog {
         return max(logStartOffset, min(first, highWatermark))
     }
 
-    /// From where on the high watermark bounds what readers of committed records may have, and not only the log's start.
+    /// While the high watermark is below this offset, the last stable offset stays at the log start.
     package var transactionEndsKnownFrom: Offset { producers.transactions.endsKnownFrom }
 
-    /// Whether a high watermark that rises can leave the last stable offset where it is.
+    /// Whether any transaction can hold the last stable offset back when the high watermark rises.
     public var hasUndecidedTransactions: Bool { !producers.transactions.isEmpty }
 
-    /// Drops transactions that ended below the high watermark from what bounds the last stable offset.
+    /// Forgets the transactions that ended below the high watermark; they no longer bound the last stable offset.
     public mutating func settleTransactions(below highWatermark: Offset) {
         producers.transactions.settle(below: min(highWatermark, writtenOffset))
     }
 
-    /// Whether a batch of the producer would go on with a transaction that is open here.
+    /// Whether the producer has an open transaction here in this epoch.
     public func hasOpenTransaction(of producer: ProducerID, epoch: ProducerEpoch) -> Bool {
         guard let state = producers.state(of: producer) else { return false }
         return state.transactionStart != nil && state.epoch == epoch
@@ -91,9 +92,9 @@ extension PartitionLog {
 
     /// Aborted transactions that have records in `start..<end`, or may have, in the order of their markers.
     ///
-    /// - Parameter end: At most the last stable offset: what began before it and was aborted has its marker here.
-    /// - Throws: `.cold` when an index has to come from the device first; then ask again. `.damaged` where nobody can tell before
-    ///   that is mended.
+    /// - Parameter end: At most the last stable offset, so that every aborted transaction in the range has its marker.
+    /// - Throws: `.cold` if an index must first be read from the device; retry afterwards. `.damaged` if the answer
+    ///   depends on damaged data.
     public mutating func abortedTransactions(
         from start: Offset, to end: Offset, on disk: any Disk
     ) throws(ReadRefusal) -> [AbortedTransaction] {
@@ -105,13 +106,13 @@ extension PartitionLog {
                 if entry.lastStableOffset >= end { break search }
             }
         }
-        // An index that was made anew just now may have passed over damage.
+        // An index that was rebuilt just now may have skipped damage.
         if let damage = damageThatDecides(from: start, to: end) { throw .damaged(damage) }
         return found
     }
 
-    /// Where a reader of committed records who begins at `offset` has to stop: at `bound`, or before records of which nobody can
-    /// tell whether they were committed.
+    /// Where a read_committed consumer that starts at `offset` must stop: at `bound`, or before the first records whose
+    /// transaction outcome is hidden by damage.
     public func decidedEnd(from offset: Offset, below bound: Offset) -> Offset {
         doubts.reduce(bound) { $1.lowerBound > offset ? min($0, $1.lowerBound) : $0 }
     }
@@ -160,7 +161,7 @@ extension PartitionLog {
         return file
     }
 
-    /// Writes `.txnindex` where it changed. Not synchronized: a checkpoint vouches for it by a checksum.
+    /// Writes `.txnindex` if it changed. It is not synchronized, because the checkpoint validates it with a checksum.
     mutating func storeAborted(ofSegment number: Int, on disk: any Disk) throws(DiskFault) {
         guard let entries = segments[number].aborted else { return }
         guard segments[number].abortedSummary.map({ Int($0.count) != entries.count }) ?? true else { return }
@@ -170,14 +171,15 @@ extension PartitionLog {
         segments[number].abortedSummary = AbortedIndex.summary(of: bytes)
     }
 
-    /// The active segment's entries, read from the file or found again. Waits for the device: for opening.
+    /// Reads the active segment's entries from the file, or rebuilds them. Blocks on the disk, so it is only for
+    /// opening.
     mutating func loadAborted(ofSegment number: Int, on disk: any Disk) throws(DiskFault) {
         guard segments[number].aborted == nil else { return }
         segments[number].aborted = try storedAborted(ofSegment: number, on: disk)
         if segments[number].aborted == nil { try rebuildAborted(ofSegment: number, on: disk) }
     }
 
-    /// What `.txnindex` says; nil when it is not the one that the checkpoint knows.
+    /// The entries of `.txnindex`; nil if the file does not match the checkpoint's summary.
     func storedAborted(ofSegment number: Int, on disk: any Disk) throws(DiskFault) -> [AbortedTransaction]? {
         guard let summary = segments[number].abortedSummary else { return nil }
         guard summary != .none else { return [] }
@@ -185,7 +187,7 @@ extension PartitionLog {
         return AbortedIndex.decode(try LogFiles.read(name, on: disk) ?? .empty, summary)
     }
 
-    /// Finds a segment's aborted transactions again, from the producers before it and its batches. Waits for the disk.
+    /// Rebuilds a segment's aborted transactions from the preceding producer state and its batches. Blocks on the disk.
     @discardableResult
     private mutating func rebuildAborted(
         ofSegment number: Int, on disk: any Disk
@@ -206,7 +208,7 @@ extension PartitionLog {
 }
 
 extension ProducerStates {
-    /// Control batches of brokers are this long at most; what is longer is none.
+    /// The largest control batch that a broker writes. A larger one is not read as a marker.
     private static let controlByteCountMax = 4096
 
     /// Notes a batch that was found in a file.
@@ -222,11 +224,11 @@ extension ProducerStates {
         return replay(header, bytes, wroteAt: header.maxTimestamp)
     }
 
-    /// - Parameter bytes: A control batch whole; of others nothing is needed.
+    /// - Parameter bytes: The whole batch if it is a control batch; otherwise unused.
     mutating func replay(
         _ header: BatchHeader, _ bytes: SharedBytes, wroteAt time: Timestamp
     ) -> AbortedTransaction? {
-        // Batches were compacted away, and with them what they told of their producers.
+        // A filler means that batches were compacted away, and their producer state with them.
         if header.isFiller { hasForgotten = true }
         guard header.hasProducer else { return nil }
         let marker = header.isControl ? EndTransactionMarker(parsing: bytes) : nil

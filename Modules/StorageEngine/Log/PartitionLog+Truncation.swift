@@ -4,13 +4,12 @@ public import Primitives
 internal import RecordBatch
 
 extension PartitionLog {
-    /// Drops every record from the batch that holds `offset` on, durably. Discards acknowledged data when the caller is
-    /// wrong.
+    /// Durably drops the batch that contains `offset` and all later ones. A wrong call discards acknowledged data.
     ///
-    /// For a replica that found another history than its leader's, and for an operator who gives up what follows damage.
-    /// Producers and epochs are as they were before that batch. A crash in the middle leaves the longer or the shorter log,
-    /// never a hole. Staged batches are dropped too. Waits for the disk: five synchronizes and a read of the headers of one
-    /// segment, also while a submitted synchronize is under way.
+    /// Used by a replica that has diverged from its leader, and by an operator who gives up the records after a damage.
+    /// Producers and epochs revert to their state before that batch, and staged batches are dropped. A crash in the
+    /// middle leaves the longer or the shorter log, never a hole. Blocks on the disk for five synchronizes and a read
+    /// of one segment's headers, even while a submitted synchronize is in flight.
     /// - Throws: `.disk` when nothing was dropped; `.failed` when it is not known how much was.
     public mutating func truncateDiscarding(from offset: Offset, on disk: any Disk) throws(LogFault) {
         discardStaged()
@@ -27,11 +26,11 @@ extension PartitionLog {
             do throws(DiskFault) {
                 try forget(from: offset, keeping: keep, on: disk)
             } catch { throw .disk(error) }
-            // The last damage may have gone with what was cut off.
+            // The truncation may have removed the last damage.
             try relearnProducers(on: disk)
             try writeCheckpointNow(isClean: false, on: disk)
         } catch {
-            // A checkpoint of the shorter log does no harm to the longer one: recovery reads on after it.
+            // If the shorter log's checkpoint was written, it is harmless: recovery scans the records after it.
             let attempt = self
             self = before
             state = attempt.state
@@ -40,7 +39,7 @@ extension PartitionLog {
         }
         do throws(DiskFault) {
             try discard(dropped, behind: segments[keep].baseOffset, on: disk)
-            // None of them may come back behind a shorter segment: that would be a hole.
+            // Make the removals durable first. A segment that reappeared after a shortened one would leave a hole.
             try disk.synchronizeDirectory(folder)
             guard let file = segments[keep].file else { preconditionFailure("the active segment has no file") }
             try disk.truncate(file, to: segments[keep].byteCount)
@@ -52,17 +51,17 @@ extension PartitionLog {
         }
     }
 
-    /// Drops all records and begins again, empty, at `offset`, durably. Discards acknowledged data when the caller is wrong.
+    /// Durably drops all records and restarts the log, empty, at `offset`. A wrong call discards acknowledged data.
     ///
-    /// For a replica whose leader no longer has, or never had, the records that would follow its own. Which producers
-    /// wrote before `offset` is forgotten, unless it is 0. After a crash in the middle the log is empty, at its old start or
-    /// at `offset`, or as it was. Waits for the disk.
+    /// Used by a replica whose leader no longer has, or never had, the records that follow its own. Unless `offset` is
+    /// 0, earlier producers count as forgotten. After a crash in the middle, the log is unchanged, or empty at its old
+    /// start, or empty at `offset`. Blocks on the disk.
     /// - Throws: `.disk` when the log is as before or empty at its old start; `.failed` when it is not known.
     public mutating func resetDiscarding(to offset: Offset, on disk: any Disk) throws(LogFault) {
         try checkInService()
         precondition(offset >= .zero && offset <= LogFiles.offsetMax, "a log that begins at \(offset)")
         discardStaged()
-        // Above all, nothing that could be taken for a record behind the new start.
+        // Empty the log first, so that recovery cannot mistake old data for records after the new start.
         try truncateDiscarding(from: logStartOffset, on: disk)
         guard writtenOffset != offset || logStartOffset != offset || segments.count > 1 || !epochs.entries.isEmpty
         else {
@@ -72,9 +71,9 @@ extension PartitionLog {
         do throws(LogFault) { try beginAgain(at: offset, on: disk) } catch {
             guard case .disk(let fault) = error else { throw error }
             if segments[0].file != before.segments[0].file, let file = segments[0].file { disk.close(file) }
-            // The checkpoint of the log that is empty at its old start still counts, and there may be room later.
+            // The checkpoint of the empty log at its old start is still valid, and space may be freed later.
             self = before
-            // By the time that the folder is synchronized the new checkpoint is there.
+            // If synchronizing the folder failed, the new checkpoint is already in place and there is no way back.
             guard fault.isShortage, fault.operation != .synchronize else {
                 state = .failed(fault)
                 throw .failed(fault)
@@ -83,7 +82,7 @@ extension PartitionLog {
         }
         for segment in before.segments { closeFiles(of: segment, on: disk) }
         do throws(DiskFault) {
-            // With the checkpoint that knows none of them, recovery would do the same.
+            // The new checkpoint lists none of these segments, so recovery would also remove them.
             for base in try segmentsOnDisk(disk).reversed() where base != offset {
                 try removeFiles(ofSegmentAt: base, on: disk)
             }
@@ -98,7 +97,7 @@ extension PartitionLog {
         try disk.list(folder).compactMap { LogFiles.offset(in: $0, LogFiles.log) }
     }
 
-    /// Makes a first segment at `offset`, and a checkpoint that knows no other.
+    /// Creates a first segment at `offset`, and a checkpoint that lists only that segment.
     private mutating func beginAgain(at offset: Offset, on disk: any Disk) throws(LogFault) {
         var fresh = Segment(baseOffset: offset)
         do throws(DiskFault) {
@@ -122,7 +121,7 @@ extension PartitionLog {
         try writeCheckpointNow(isClean: false, on: disk)
     }
 
-    /// Brings what is in memory to where it stood before the batch that holds `offset`.
+    /// Reverts the in-memory state to what it was before the batch that contains `offset`.
     private mutating func forget(from offset: Offset, keeping keep: Int, on disk: any Disk) throws(DiskFault) {
         var states = try producersBefore(segment: keep, on: disk)
         var kept = try retrace(segment: keep, before: offset, noting: &states, on: disk)
@@ -139,7 +138,7 @@ extension PartitionLog {
         epochs.truncate(from: kept.nextOffset)
         damages.removeAll { $0.offsets.upperBound > kept.nextOffset }
         if let unlearnedOffset, unlearnedOffset >= kept.nextOffset { self.unlearnedOffset = nil }
-        // Where the damage is cut off, its transaction is open.
+        // If the damage is truncated away, the transaction in doubt is simply open again.
         doubts.removeAll { $0.upperBound >= kept.nextOffset }
         loadedIndexes.removeAll { $0 >= kept.baseOffset }
         recent.forgetAll()
@@ -149,11 +148,12 @@ extension PartitionLog {
         committedOffset = min(committedOffset, kept.nextOffset)
         snapshotStart = min(snapshotStart, kept.nextOffset)
         logStartOffset = min(logStartOffset, kept.nextOffset)
-        // What is left may lack records whose newer ones went just now. Only where nothing is left nothing is missing.
+        // A synchronize in flight must not count for bytes that are later written in place of the truncated ones.
         synchronizing = synchronizing?.covering(atMost: kept)
     }
 
-    /// Removes segments, and with them files that recovery found in a wrong place: none may come back behind the new end.
+    /// Removes the dropped segments and any misplaced files that recovery found, so that none reappears after the new
+    /// end.
     private func discard(_ dropped: [Segment], behind base: Offset, on disk: any Disk) throws(DiskFault) {
         for segment in dropped { closeFiles(of: segment, on: disk) }
         for found in try segmentsOnDisk(disk).reversed() where found > base {
@@ -170,9 +170,10 @@ extension PartitionLog {
 }
 
 extension PartitionLog.Synchronizing {
-    /// What is left of the promise after a truncation: bytes written later at the same place are not covered.
+    /// What this synchronize still covers after a truncation. Bytes written later at the same positions are not
+    /// covered.
     ///
-    /// Nil for a segment that is gone: a later one may begin at the same offset.
+    /// Returns nil if its segment was removed, because a later segment may get the same base offset.
     func covering(atMost segment: Segment) -> Self? {
         guard self.segment <= segment.baseOffset else { return nil }
         var result = self
@@ -199,9 +200,9 @@ extension PartitionLog {
 
     /// Synchronizes everything, cuts reserved space and marks the log clean. Staged batches are written first.
     ///
-    /// Waits for the disk. A log that failed is only closed: what it holds is for recovery to find out.
+    /// Blocks on the disk. A failed log only has its files closed; recovery determines what it holds.
     ///
-    /// - Parameter isWhole: False: records may be missing that it once had, and the next start is to take it as after a crash.
+    /// - Parameter isWhole: Pass false if the log may have lost records. The next start then treats it as crashed.
     public mutating func close(on disk: any Disk, isWhole: Bool = true) throws(LogFault) {
         guard state != .closed else { return }
         defer {
@@ -214,13 +215,13 @@ extension PartitionLog {
         guard let file = segments[active].file else { preconditionFailure("the active segment has no file") }
         do throws(DiskFault) {
             if mustCut { try cutBack(on: disk) }
-            // Before the synchronize, which then covers it.
+            // Truncate before the synchronize, so that it covers the new size.
             if segments[active].reservedByteCount > segments[active].byteCount {
                 try disk.truncate(file, to: segments[active].byteCount)
                 segments[active].reservedByteCount = segments[active].byteCount
             }
         } catch { throw .disk(error) }
-        // Nothing was ever in it: nothing has to outlive a crash, the folder included.
+        // The log never held a record, so neither it nor its folder needs to survive a crash.
         guard folderIsDurable || logEndOffset > .zero else { return }
         try settle(on: disk)
         let isNews = writtenOffset != checkpointOffset || committedOffset > checkpointCommittedOffset
@@ -244,8 +245,8 @@ extension PartitionLog {
 
     /// Closes the files and renames the folder to `<folder>.<topic id>-delete`.
     ///
-    /// - Returns: The new name, for `submitRemove` when the folder above has been synchronized: a crash must not find the old name
-    ///   with half of the files.
+    /// - Returns: The new name. Pass it to `submitRemove` only after synchronizing the parent directory, so that a
+    ///   crash cannot leave half of the files under the old name.
     public mutating func markDeleted(on disk: any Disk) throws(LogFault) -> String {
         if state != .closed { closeFiles(on: disk) }
         state = .closed

@@ -4,9 +4,9 @@ public import Primitives
 
 /// The records of one partition replica: a folder of segments, their indexes, producer states and leader epochs.
 ///
-/// A synchronous value that one thread owns. It knows no clock and no thread: the disk and the wall-clock time come in
-/// with each call. One round of work is: `append` for each batch, one `writeStaged`, one `beginSynchronize`; when the
-/// disk reports the ticket, `synchronizeCompleted` moves `durableOffset`.
+/// A synchronous value owned by one thread. It has no clock or thread of its own: each call receives the disk and the
+/// wall-clock time. One round of work is `append` for each batch, one `writeStaged` and one `beginSynchronize`. When
+/// the disk reports the ticket, `synchronizeCompleted` advances `durableOffset`.
 /// - SeeAlso: docs/formats/log.md; docs/decisions/0004-group-commit.md; docs/decisions/0005-recovery.md
 public struct PartitionLog: Sendable {
     /// Relative to the disk's root.
@@ -16,64 +16,67 @@ public struct PartitionLog: Sendable {
     public internal(set) var state: LogState = .open
     /// First offset that may be read.
     public internal(set) var logStartOffset: Offset = .zero
-    /// Offset the next record gets, staged ones counted.
+    /// The offset of the next record to be appended, counting staged records.
     public internal(set) var logEndOffset: Offset = .zero
-    /// All records below are on stable storage.
+    /// All records below this offset are on stable storage.
     public internal(set) var durableOffset: Offset = .zero
-    /// All records below are committed, as far as the owner said before a checkpoint: where a high watermark may begin after a
-    /// restart.
+    /// All records below this offset are committed, as reported by the log's owner. Checkpoints store it as the
+    /// starting point for the high watermark after a restart.
     public var committedOffset: Offset = .zero
-    /// Damage found by recovery or by reading, by position.
+    /// The damage found by recovery, reads or scrubs, sorted by position.
     public internal(set) var damages: [LogDamage] = []
     public internal(set) var recovery = RecoveryReport()
 
-    /// All records below are in the files; those from here to `logEndOffset` are staged.
+    /// All records below this offset are in the files; those from here to `logEndOffset` are staged.
     public private(set) var writtenOffset: Offset = .zero
 
-    /// By base offset; never empty. The last one is active: it takes appends and has its file and index open.
+    /// Sorted by base offset and never empty. The last segment is active: it takes appends and has its file and index
+    /// open.
     var segments: [Segment] = [] {
-        // Stored, because shards ask several times a round: another module copies the whole log to call a method of it.
+        // `writtenOffset` is stored, not computed: shards read it several times per round, and a method call from
+        // another module copies the whole log.
         didSet { writtenOffset = segments.last?.nextOffset ?? .zero }
     }
     var producers = ProducerStates()
-    /// From here on producers and aborted transactions may be missing, as they were learned from batches some of which are damaged.
-    /// Nil: all is known.
+    /// From this offset on, producers and aborted transactions may be missing because damaged batches were skipped. Nil
+    /// if the state is complete.
     var unlearnedOffset: Offset?
-    /// Records of which nobody can tell whether they were committed: from the first one of a transaction that was open to damage that
-    /// was passed over, and may hold its end. Not stored: what was learned over damage is learned anew after a start.
+    /// Offsets whose transaction outcome is unknown. Each range runs from the first record of an open transaction to
+    /// skipped damage that may contain its marker. The ranges are not stored; they are rebuilt after a restart.
     var doubts: [Range<Offset>] = []
     var epochs = LeaderEpochs()
     var staging = Staging()
     var recent = RecentPositions()
     var synchronizing: Synchronizing?
-    /// The folder's name and the topic id in it are on stable storage; before that, no record is.
+    /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
     var folderIsDurable = false
-    /// Largest space reserved at once so far: how busy the partition is.
+    /// The size of the latest space reservation. It grows while the partition is busy.
     var reservationStep: Int64 = 0
     /// A failed write may have left bytes after the last batch; they must go before the next write.
     var mustCut = false
-    /// Taken when not all was durable yet; written by a later `writeCheckpoint`.
+    /// A checkpoint captured before all its records were durable. A later `writeCheckpoint` writes it.
     var capturedCheckpoint: LogCheckpoint?
     /// The recovery point of the last checkpoint, and how many bytes of the log lie before it.
     var checkpointOffset: Offset = .zero
     var checkpointByteCount: Int64 = 0
     var checkpointIsClean = false
     var checkpointCommittedOffset: Offset = .zero
-    /// Closed segments whose index is in memory, the one loaded first in front.
+    /// The base offsets of the closed segments whose index is in memory, in the order of loading.
     var loadedIndexes: [Offset] = []
-    /// All records below were durable before the log was opened, as a mark in it says: what is missing there is damage.
+    /// According to a durability mark, all records below this offset were durable before the log was opened. Anything
+    /// missing there is damage.
     var provenOffset: Offset = .zero
-    /// While the log is opened: where the mark behind its last batch ends; 0 without one.
+    /// During recovery, the end position of the durability mark after the last batch; 0 if there is no mark.
     var markEnd: Int64 = 0
-    /// How often records were cut off or put back: what was found in the files before means nothing after.
+    /// Incremented by every truncation and repair, which invalidates earlier findings about the files.
     var revision = 0
-    /// Every record below was met by a pass of compaction.
+    /// Every record below this offset has been through a compaction pass.
     var cleanedOffset: Offset = .zero
-    /// How often a cleaned segment took the place of others.
+    /// The number of times that a cleaned segment has replaced its sources.
     var exchangeCount: Int64 = 0
-    /// Segments below have no snapshot of producers any more.
+    /// Segments below this offset no longer have a producer snapshot.
     var snapshotStart: Offset = .zero
-    /// Files renamed to `.deleted` and since when.
+    /// The files renamed to `.deleted`, with the time of the rename.
     var removedFiles: [RemovedFile] = []
 
     struct RemovedFile: Sendable {
@@ -82,7 +85,7 @@ public struct PartitionLog: Sendable {
         var file: FileID?
     }
 
-    /// A synchronize on its way, and what it covers.
+    /// A synchronize in flight, and what it covers.
     struct Synchronizing: Sendable {
         let ticket: DiskTicket
         let segment: Offset
@@ -90,7 +93,7 @@ public struct PartitionLog: Sendable {
         var offset: Offset
     }
 
-    /// Opens the folder, made when absent, and recovers what a crash left.
+    /// Opens the folder, creating it if absent, and recovers from a crash if necessary.
     ///
     /// - Parameters:
     ///   - folder: Relative to the disk's root, such as `payments-0`.
@@ -135,13 +138,13 @@ public struct PartitionLog: Sendable {
     public func endOffset(of epoch: LeaderEpoch) -> EpochEnd? { epochs.end(of: epoch, logEnd: logEndOffset) }
     /// The largest known epoch at or before `epoch`, and where its records end; nil when all known ones are newer.
     ///
-    /// For replicas that look for where their logs part (KIP-101, KIP-279); unlike `endOffset(of:)` it says nothing of
-    /// epochs whose records are gone, and answers the newest epoch with the log's end.
+    /// Replicas use this to find where their logs diverge (KIP-101, KIP-279). Unlike `endOffset(of:)`, it ignores
+    /// epochs whose records are gone, and for an epoch newer than all known ones it returns the log end offset.
     public func lastEpochEnd(atOrBefore epoch: LeaderEpoch) -> EpochEnd? {
         epochs.lastEnd(atOrBefore: epoch, logEnd: logEndOffset)
     }
 
-    /// No log gets here, so that there is room to count on.
+    /// No log reaches this offset, which leaves headroom against overflow.
     package static var offsetMax: Offset { LogFiles.offsetMax }
 
     /// Epoch of the record at `offset`, `.none` when unknown.
@@ -150,7 +153,7 @@ public struct PartitionLog: Sendable {
     func path(_ name: String) -> String { folder + "/" + name }
     func path(_ segment: Segment, _ suffix: String) -> String { path(LogFiles.name(segment.baseOffset, suffix)) }
 
-    /// What an operation tells that met a fault of the disk, which may have put the log out of service.
+    /// Wraps a disk fault: `.failed` if it has put the log out of service, otherwise `.disk`.
     func fault(_ fault: DiskFault) -> LogFault {
         if case .failed = state { .failed(fault) } else { .disk(fault) }
     }

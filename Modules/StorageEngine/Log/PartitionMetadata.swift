@@ -6,8 +6,8 @@ internal import Primitives
 enum PartitionMetadata {
     static func encode(_ topic: TopicID) -> SharedBytes { SharedBytes("version: 0\ntopic_id: \(topic)") }
 
-    /// Whether these bytes are what a crash may leave of a file that was not synchronized: nothing, or a beginning with
-    /// zeros after it.
+    /// Whether these bytes are what a crash can leave of an unsynchronized file: nothing, or a prefix followed by
+    /// zeros.
     static func isUnfinished(_ bytes: SharedBytes?) -> Bool {
         guard var found = bytes?.array else { return true }
         while found.last == 0 { found.removeLast() }

@@ -4,14 +4,14 @@ internal import Primitives
 
 /// The file `<offset>.snapshot`: the producers as they were before the record at that offset, in Kafka's version 1.
 ///
-/// Kafka keeps one batch of each producer. What else we know (earlier batches, whether some were forgotten) follows
-/// after its last entry, under its checksum, where Kafka's own readers have stopped.
+/// Kafka stores one batch per producer. Our additional state (earlier batches, and whether producers were forgotten)
+/// follows the last entry, where Kafka's readers stop, and is covered by the same checksum.
 /// - SeeAlso: docs/formats/log.md
 enum ProducerSnapshot {
     private static let version: Int16 = 1
     private static let checksumEnd = 6
     private static let entryByteCount = 46
-    /// "MYPS": what follows is ours.
+    /// "MYPS": marks the start of our extension.
     private static let extensionMagic: UInt32 = 0x4d59_5053
 
     static func encode(_ producers: ProducerStates) -> SharedBytes {
@@ -73,7 +73,7 @@ enum ProducerSnapshot {
             }
         }
         var producers = ProducerStates()
-        // A snapshot of Kafka's does not tell; believing it complete would refuse producers that it has expired.
+        // Kafka's snapshots lack this flag. Assuming that one is complete would reject producers that Kafka expired.
         producers.hasForgotten = isOurs ? try reader.readBool() : true
         for (head, last) in heads {
             var state = head

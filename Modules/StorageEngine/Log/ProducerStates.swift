@@ -28,16 +28,16 @@ struct ProducerState: Sendable {
         var baseSequence: Int32 { Int32((Int64(lastSequence) - Int64(offsetDelta)) & 0x7fff_ffff) }
     }
 
-    /// As many as a client has in flight at most (`max.in.flight.requests.per.connection` with idempotence).
+    /// The most requests that an idempotent client has in flight (`max.in.flight.requests.per.connection`).
     static let entryCountMax = 5
 
     let producerID: ProducerID
     var epoch: ProducerEpoch
-    /// Of the coordinator that wrote the last marker; −1 before there was one.
+    /// The epoch of the coordinator that wrote the last marker; −1 if there has been none.
     var coordinatorEpoch: Int32 = -1
     /// First offset of the transaction that is open.
     var transactionStart: Offset?
-    /// When the last batch came, markers counted.
+    /// When the last batch or marker was written.
     var lastWrite = Timestamp.none
     private(set) var entryCount = 0
     private var ring: InlineArray<5, Entry>
@@ -71,7 +71,7 @@ struct ProducerState: Sendable {
         entryCount = 0
     }
 
-    /// Whether a remembered batch may come again: no client repeats a batch after it has ended the transaction.
+    /// Whether a remembered batch can still be retried. No client retries a batch after ending its transaction.
     func mayRepeat(_ entry: Entry, as header: BatchHeader) -> Bool {
         guard header.isTransactional else { return true }
         return transactionStart.map { entry.baseOffset >= $0 } ?? false
@@ -90,7 +90,7 @@ struct ProducerState: Sendable {
 
 /// All producers a log remembers, in the order in which they wrote last.
 ///
-/// A doubly linked list through an array, so that taking note of a batch, forgetting the oldest and undoing either take
+/// A doubly linked list stored in an array, so that recording a batch, evicting the oldest producer and undoing take
 /// constant time, and no order depends on hashing.
 struct ProducerStates: Sendable {
     private struct Slot: Sendable {
@@ -107,8 +107,7 @@ struct ProducerStates: Sendable {
     private var oldest = nowhere
     private var newest = nowhere
 
-    /// Whether a producer may have been forgotten that wrote to this log. Only then can a producer that is not known
-    /// rightly begin with a sequence above 0.
+    /// Whether the log may have forgotten a producer. Only then may an unknown producer start with a sequence above 0.
     var hasForgotten = false
 
     /// Transactions whose outcome readers may not know yet.
@@ -118,9 +117,9 @@ struct ProducerStates: Sendable {
 
     func state(of producer: ProducerID) -> ProducerState? { slotOfProducer[producer].map { slots[$0].state } }
 
-    /// Decides about a batch without changing anything.
+    /// Validates a batch's producer epoch and sequence without changing any state.
     ///
-    /// - Parameter logStart: Told to clients that have to begin anew.
+    /// - Parameter logStart: Reported to the client in `.unknownProducer`.
     /// - Returns: The entry of the same batch if it is in the log already.
     func check(_ header: BatchHeader, logStart: Offset) throws(AppendRefusal) -> ProducerState.Entry? {
         guard let state = state(of: header.producerID) else {
@@ -138,8 +137,8 @@ struct ProducerStates: Sendable {
         let last = header.producerEpoch == state.epoch ? state.last : nil
         let expected = last.map { Self.successor(of: $0.lastSequence) } ?? 0
         guard expected == header.baseSequence || !header.hasSequence else {
-            // librdkafka gives the sequence of an aborted batch whose acknowledgement was lost to the next record. It recovers
-            // from this answer by an abort, while one of a wrong order ends its producer.
+            // librdkafka reuses the sequence of an aborted batch whose acknowledgement was lost. It recovers from
+            // UNKNOWN_PRODUCER_ID by aborting, whereas an out-of-order error is fatal to its producer.
             guard !header.isTransactional || !Self.isBehind(header.baseSequence, expected) else {
                 throw .unknownProducer(header.producerID, received: header.baseSequence, logStart: logStart)
             }
@@ -151,10 +150,10 @@ struct ProducerStates: Sendable {
         return nil
     }
 
-    /// Decides about a marker without changing anything.
+    /// Validates a marker without changing any state.
     ///
-    /// Version 2 raises the epoch with each end, so a marker of the epoch that is open here is late: it was meant for the
-    /// transaction before (KIP-890).
+    /// Transaction version 2 bumps the epoch whenever a transaction ends. A marker with the epoch of the open
+    /// transaction is therefore a late one, meant for the previous transaction (KIP-890).
     /// - Returns: Whether the same marker has been written already.
     func check(_ marker: TransactionMarker) throws(AppendRefusal) -> Bool {
         guard let state = state(of: marker.producerID) else { return false }
@@ -174,14 +173,14 @@ struct ProducerStates: Sendable {
     /// Sequences count from 0 to 2^31-1 and begin again.
     static func successor(of sequence: Int32) -> Int32 { sequence == .max ? 0 : sequence + 1 }
 
-    /// Whether a sequence was given before the expected one; the shorter way round the circle decides.
+    /// Whether `sequence` precedes `expected`. Sequences wrap, so the shorter distance decides.
     private static func isBehind(_ sequence: Int32, _ expected: Int32) -> Bool {
         (expected &- sequence) & .max < 1 << 30
     }
 
-    /// Takes note of a batch at `baseOffset`, unchecked.
+    /// Records a batch at `baseOffset` without validating it.
     ///
-    /// - Parameter marker: What a control batch says; nil for one that compaction has emptied.
+    /// - Parameter marker: The marker in a control batch; nil for a data batch or one that compaction has emptied.
     /// - Returns: What was known of the producer before, for `undo`.
     @discardableResult
     mutating func note(
@@ -193,11 +192,11 @@ struct ProducerStates: Sendable {
         state.lastWrite = time
         if header.isControl {
             if let marker { state.coordinatorEpoch = marker.coordinatorEpoch }
-            // What an emptied marker ended may be open in a snapshot from before it was emptied.
+            // An emptied marker still ends a transaction, which may be open in a snapshot from before the compaction.
             if marker != nil || header.isEmpty { end(&state, at: baseOffset) }
         } else {
             if header.hasSequence { state.add(ProducerState.Entry(header, at: baseOffset, wroteAt: time)) }
-            // What compaction has emptied only holds the sequence: its transaction ended long ago.
+            // A batch emptied by compaction only carries the sequence; its transaction ended long ago.
             if header.isTransactional, header.recordCount > 0, state.transactionStart == nil {
                 state.transactionStart = baseOffset
                 transactions.begin(header.producerID, at: baseOffset)
@@ -213,7 +212,7 @@ struct ProducerStates: Sendable {
         transactions.end(state.producerID, since: start, at: offset)
     }
 
-    /// Puts a state in the place of the newest.
+    /// Stores a state and makes it the most recently used.
     mutating func put(_ state: ProducerState) {
         if let slot = slotOfProducer[state.producerID] {
             slots[slot].state = state
@@ -234,9 +233,9 @@ struct ProducerStates: Sendable {
         linkAsNewest(slot)
     }
 
-    /// Takes the open transactions of states that were put from a snapshot.
+    /// Rebuilds `transactions` from the states that were loaded from a snapshot.
     ///
-    /// - Throws: When two begin at the same offset, or one at `end` or later: no log could hold that.
+    /// - Throws: If two transactions begin at the same offset, or one at `end` or later, which no valid log contains.
     mutating func reopenTransactions(before end: Offset) throws(DecodeError) {
         transactions = UndecidedTransactions()
         transactions.endsKnownFrom = end
@@ -250,7 +249,7 @@ struct ProducerStates: Sendable {
         }
     }
 
-    /// Undoes the latest `note`. The producer stays the newest: order only decides who is forgotten first.
+    /// Undoes the latest `note`. The producer stays the most recently used, which affects only the order of eviction.
     mutating func undo(_ header: BatchHeader, _ before: ProducerState?) {
         let after = state(of: header.producerID)?.transactionStart
         switch (before?.transactionStart, after) {
@@ -261,20 +260,20 @@ struct ProducerStates: Sendable {
         if let before { put(before) } else { remove(header.producerID) }
     }
 
-    /// Forgets the producers that wrote longest ago until at most `countMax` are left, or all that are have a transaction
-    /// open.
+    /// Evicts the least recently active producers until at most `countMax` are left. Producers with an open transaction
+    /// are never evicted.
     mutating func evict(downTo countMax: Int) {
         var slot = oldest
         while count > countMax, slot != Self.nowhere { slot = forgetUnlessOpen(slot) }
     }
 
-    /// Forgets producers that wrote nothing since `time`, but those with an open transaction.
+    /// Forgets producers that have written nothing since `time`, except those with an open transaction.
     mutating func expire(before time: Timestamp) {
         var slot = oldest
         while slot != Self.nowhere, slots[slot].state.lastWrite < time { slot = forgetUnlessOpen(slot) }
     }
 
-    /// - Returns: The next newer one.
+    /// - Returns: The slot of the next newer producer.
     private mutating func forgetUnlessOpen(_ slot: Int) -> Int {
         let newer = slots[slot].newer
         guard slots[slot].state.transactionStart == nil else { return newer }
@@ -283,7 +282,7 @@ struct ProducerStates: Sendable {
         return newer
     }
 
-    /// What each producer wrote last, for compaction, which keeps that.
+    /// Each producer's last write, which compaction must keep.
     var lastOfEach: [ProducerID: LastOfProducer] {
         var found: [ProducerID: LastOfProducer] = [:]
         found.reserveCapacity(count)
@@ -293,7 +292,7 @@ struct ProducerStates: Sendable {
         return found
     }
 
-    /// States from the one that wrote longest ago to the latest.
+    /// The states, from the least to the most recently active producer.
     var inOrder: [ProducerState] {
         var states: [ProducerState] = []
         states.reserveCapacity(count)
@@ -326,6 +325,6 @@ struct ProducerStates: Sendable {
 }
 
 extension BatchHeader {
-    /// False in what a broker itself writes into a transaction: markers, and the offsets of a group.
+    /// False for the batches that the broker itself writes in a transaction: markers and group offsets.
     fileprivate var hasSequence: Bool { baseSequence >= 0 }
 }

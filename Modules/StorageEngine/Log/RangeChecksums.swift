@@ -3,16 +3,16 @@
 internal import CShims
 internal import Primitives
 
-/// CRC-32C of stretches of one file that may overlap, without summing what they share again.
+/// Computes the CRC-32C of overlapping ranges of one file without processing the shared bytes again.
 ///
-/// Records can be made to look like a header every few bytes, each of a batch of many mebibytes. Whoever searches for
-/// batches has to check all of them, since one may be real. So sums from one beginning are kept, and that of a stretch
-/// follows from the two up to its ends.
+/// A client can craft records that look like a header every few bytes, each claiming a batch of many mebibytes. A
+/// search for batches must check every one, since any may be real. This type therefore caches prefix checksums and
+/// derives a range's checksum from the prefixes at its two ends.
 package struct RangeChecksums {
     private let file: FileID
-    /// Where all sums begin.
+    /// The position at which all prefixes begin.
     private var start: Int64 = 0
-    /// Up to `start`, and up to the end of each whole step behind it.
+    /// The prefix checksums up to `start` and up to the end of each whole step after it.
     private var sums = [CRC32C()]
 
     private static let stepByteCount: Int64 = 4096
@@ -22,10 +22,11 @@ package struct RangeChecksums {
 
     private var end: Int64 { start + Int64(sums.count - 1) * Self.stepByteCount }
 
-    /// Waits for the disk.
+    /// The checksum of `range`. Blocks on the disk.
     ///
     /// - Returns: Nil when the file ends inside `range`.
-    /// - Complexity: O(1) where ranges come in the order of their beginnings, but for bytes that none has reached yet.
+    /// - Complexity: O(1) if ranges are requested in order of their start, plus the bytes that no range has reached
+    ///   yet.
     package mutating func checksum(of range: Range<Int64>, on disk: any Disk) throws(DiskFault) -> UInt32? {
         if range.lowerBound < start || range.lowerBound > end { (start, sums) = (range.lowerBound, [CRC32C()]) }
         guard try extend(to: range.upperBound, on: disk),
@@ -34,7 +35,7 @@ package struct RangeChecksums {
         return whole ^ myelin_crc32c_shift(before, UInt64(range.count))
     }
 
-    /// Sums the whole steps before `position`; false when the file ends before them.
+    /// Extends `sums` over the whole steps before `position`. Returns false if the file ends earlier.
     private mutating func extend(to position: Int64, on disk: any Disk) throws(DiskFault) -> Bool {
         while position - end >= Self.stepByteCount {
             let missing = (position - end) / Self.stepByteCount * Self.stepByteCount
@@ -49,7 +50,7 @@ package struct RangeChecksums {
         return true
     }
 
-    /// Of the bytes from `start` on, by the last whole step before `position` and what follows it.
+    /// The checksum from `start` to `position`, continued from the last whole step.
     private func sum(to position: Int64, on disk: any Disk) throws(DiskFault) -> UInt32? {
         let step = (position - start) / Self.stepByteCount
         var sum = sums[Int(step)]

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// Batch starts that were seen lately, so that reads at the tail and reads that go on where one ended need no I/O.
+/// A cache of recent batch positions, so that tail reads and sequential reads find their start without I/O.
 struct RecentPositions: Sendable {
     struct Place: Equatable, Sendable {
         let offset: Offset
@@ -13,7 +13,7 @@ struct RecentPositions: Sendable {
     /// Starts of the batches appended last, by offset; the oldest is overwritten first.
     private var appended: [Place] = []
     private var appendedNext = 0
-    /// Ends of the slices given last, in no order.
+    /// The ends of the most recently returned slices, in no order.
     private var cursors: [Place] = []
     private var cursorNext = 0
 

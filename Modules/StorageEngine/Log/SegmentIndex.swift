@@ -2,29 +2,29 @@
 
 internal import Primitives
 
-/// Where some of a segment's batches begin, and how far time had come by then: enough to find any batch by a short scan.
+/// A sparse index of a segment's batch positions and timestamps: enough to find any batch with a short scan.
 ///
-/// The two lists are Kafka's `.index` and `.timeindex`. They hold at most `entryCountMax` entries each: when one is full,
-/// every second entry goes and the interval doubles. A coarser index is as correct, lookups only scan further.
+/// The two lists are Kafka's `.index` and `.timeindex`. Each holds at most `entryCountMax` entries; when one is full,
+/// every second entry is dropped and the interval doubles. A coarser index is still correct, but lookups scan further.
 /// - SeeAlso: docs/formats/log.md
 struct SegmentIndex: Equatable, Sendable {
     struct OffsetEntry: Equatable, Sendable {
-        /// Last offset of the batch at `position`, less the segment's base offset.
+        /// The last offset of the batch at `position`, relative to the segment's base offset.
         let lastOffsetDelta: Int32
         let position: Int32
     }
 
     struct TimeEntry: Equatable, Sendable {
-        /// Largest timestamp of the segment up to and with the batch that ends at the offset.
+        /// The largest timestamp in the segment up to and including the batch that ends at `lastOffsetDelta`.
         let timestamp: Timestamp
-        /// Last offset of the batch that holds it, less the segment's base offset.
+        /// The last offset of the batch with that timestamp, relative to the segment's base offset.
         let lastOffsetDelta: Int32
     }
 
     private(set) var offsets: [OffsetEntry] = []
     private(set) var times: [TimeEntry] = []
     private var interval: Int64 = 0
-    /// End of the bytes that the last offset entry speaks for.
+    /// The end position of the batch of the last offset entry.
     private var coveredByteCount: Int64 = 0
 
     static let offsetEntryByteCount = 8
@@ -32,7 +32,7 @@ struct SegmentIndex: Equatable, Sendable {
 
     init() {}
 
-    /// Takes note of the batch at `position`; makes entries when enough bytes have passed since the last ones.
+    /// Accounts for the batch at `position`, adding entries if enough bytes have passed since the last ones.
     mutating func note(
         position: Int64, byteCount: Int64, lastOffsetDelta: Int32, largestTimestamp: TimeEntry,
         interval intervalMin: Int, entryCountMax: Int
@@ -52,13 +52,13 @@ struct SegmentIndex: Equatable, Sendable {
         interval *= 2
     }
 
-    /// Ends the time index with the segment's largest timestamp, so that the closed file alone tells it.
+    /// Appends the segment's largest timestamp, so that the time index of a closed segment always ends with it.
     mutating func finish(_ largestTimestamp: TimeEntry) {
         guard largestTimestamp.timestamp > times.last?.timestamp ?? .none else { return }
         times.append(largestTimestamp)
     }
 
-    /// A batch start at or before the batch that holds `offsetDelta`; 0 when only the segment's beginning is.
+    /// The position of an indexed batch at or before the one that contains `offsetDelta`; 0 if there is none.
     func floor(offsetDelta: Int64) -> Int64 {
         let count = offsets.partitioningIndex { Int64($0.lastOffsetDelta) > offsetDelta }
         return count == 0 ? 0 : Int64(offsets[count - 1].position)
@@ -83,7 +83,7 @@ struct SegmentIndex: Equatable, Sendable {
         return count == 0 ? nil : times[count - 1]
     }
 
-    /// Drops entries that speak of bytes from `position` or offsets from `offsetDelta` on.
+    /// Drops the entries at or after `position` and `offsetDelta`.
     mutating func truncate(position: Int64, offsetDelta: Int64) {
         offsets.removeLast(offsets.count - offsets.partitioningIndex { Int64($0.position) >= position })
         times.removeLast(times.count - times.partitioningIndex { Int64($0.lastOffsetDelta) >= offsetDelta })
@@ -119,7 +119,7 @@ extension SegmentIndex {
 
     /// Reads both files; nil when a length, an order or a bound is impossible for a segment of this size.
     ///
-    /// What passes may still be wrong in ways that only the segment shows: lookups check the batch they land on.
+    /// An index that passes can still disagree with the segment, so lookups check the batch that they land on.
     init?(offsetBytes: SharedBytes, timeBytes: SharedBytes, segmentByteCount: Int64, offsetCount: Int64) {
         guard offsetBytes.count % Self.offsetEntryByteCount == 0, timeBytes.count % Self.timeEntryByteCount == 0 else {
             return nil
@@ -148,7 +148,8 @@ extension SegmentIndex {
 }
 
 extension Array {
-    /// Index of the first element that `belongsAfter`, by halving; elements must be ordered by it.
+    /// The index of the first element for which `belongsAfter` is true, by binary search. The array must be
+    /// partitioned.
     func partitioningIndex(where belongsAfter: (Element) -> Bool) -> Int {
         var low = 0
         var high = count

@@ -3,7 +3,7 @@
 internal import Primitives
 internal import RecordBatch
 
-/// Reads a segment's file from the disk, waiting for it, and judges what it finds. For recovery and repair only.
+/// Scans a segment's file with blocking reads and classifies what it finds. For recovery and repair only.
 struct SegmentScanner {
     enum Finding {
         case batch(BatchHeader)
@@ -12,12 +12,12 @@ struct SegmentScanner {
     }
 
     let file: FileID
-    /// The segment's: no batch in it begins before or ends more than 2^31-1 offsets after, because the indexes count so far.
+    /// The segment's base offset. All its batches lie within 2^31-1 offsets from it, the range of the indexes.
     let base: Offset
     let byteCount: Int64
     private var window = SharedBytes.empty
     private var windowStart: Int64 = 0
-    /// From the first search on: what looks like a batch there may have been made to, again and again.
+    /// Created by the first search, which may have to check many overlapping, crafted look-alikes of batches.
     private var sums: RangeChecksums?
 
     private static let windowByteCount = 1 << 20
@@ -28,7 +28,7 @@ struct SegmentScanner {
         self.byteCount = byteCount
     }
 
-    /// What lies at `position`: the batch that begins with `offset`, in `epoch` or a later one, or something else.
+    /// Checks whether `position` holds an intact batch that begins at `offset`, in `epoch` or a later one.
     mutating func look(
         at position: Int64, for offset: Offset, epoch: LeaderEpoch, on disk: any Disk
     ) throws(DiskFault) -> Finding {
@@ -41,10 +41,10 @@ struct SegmentScanner {
         return .batch(header)
     }
 
-    /// The next batch after `position` that checks and may follow `offset`; nil when nothing valid is left.
+    /// The next intact batch after `position` that can follow `offset`; nil if nothing valid is left.
     ///
-    /// A record may hold a whole batch. Where a header that fits is left of what is bad, nothing inside of its batch counts but one
-    /// that follows it without a gap: then its length is what is wrong.
+    /// A record's value may itself contain a whole batch. So if the bad batch still has a plausible header, a batch
+    /// found inside it counts only if its offsets follow without a gap, which means that the length field is corrupt.
     mutating func nextBatch(
         after position: Int64, from offset: Offset, epoch: LeaderEpoch, on disk: any Disk
     ) throws(DiskFault) -> (position: Int64, header: BatchHeader)? {
@@ -63,7 +63,7 @@ struct SegmentScanner {
         return try search(start..<byteCount, for: offset...offset + Int64(Int32.max), epoch: epoch, on: disk)
     }
 
-    /// The first batch in a range of bytes that checks and begins with one of `offsets`.
+    /// The first intact batch that starts within `positions` and whose base offset is in `offsets`.
     private mutating func search(
         _ positions: Range<Int64>, for offsets: ClosedRange<Offset>, epoch: LeaderEpoch, on disk: any Disk
     ) throws(DiskFault) -> (position: Int64, header: BatchHeader)? {
@@ -89,7 +89,7 @@ struct SegmentScanner {
         try read(at: position, count: header.totalByteCount, on: disk)
     }
 
-    /// Position after the last byte from `position` on that is not zero.
+    /// The position after the last non-zero byte at or after `position`.
     mutating func endOfContent(from position: Int64, on disk: any Disk) throws(DiskFault) -> Int64 {
         var end = position
         var start = position
@@ -155,7 +155,7 @@ struct SegmentScanner {
         return crc.value == header.checksum
     }
 
-    /// The bytes from `position` on that are in the window, which moves there when there are none.
+    /// The buffered bytes from `position` on. If there are none, the window is first moved there.
     private mutating func available(at position: Int64, on disk: any Disk) throws(DiskFault) -> SharedBytes {
         if position < windowStart || position >= windowStart + Int64(window.count) { try move(to: position, on: disk) }
         let skipped = Int(position - windowStart)
@@ -177,7 +177,7 @@ struct SegmentScanner {
 }
 
 extension SharedBytes {
-    /// Nothing but zeros, looked at eight bytes at a time: reserved space is long.
+    /// Whether all bytes are zero. Checks eight at a time, because reserved space can be large.
     fileprivate var isZero: Bool {
         let wordEnd = count & ~7
         for position in stride(from: 0, to: wordEnd, by: 8) {

@@ -3,10 +3,11 @@
 public import Primitives
 internal import RecordBatch
 
-/// Checks every batch of one segment that is durable, a few bytes at a time, so that damage is found before a reader or a lost
-/// replica needs the bytes.
+/// Verifies every durable batch of one segment in small steps, so that damage is found before a consumer or a
+/// rebuilding replica needs the data.
 ///
-/// A value of its own: it is stepped on another thread, with that thread's disk, while the log goes on.
+/// A scrub is an independent value that is stepped on another thread, with that thread's disk, while the log keeps
+/// serving.
 public struct SegmentScrub: Sendable {
     /// The segment's base offset.
     public let segment: Offset
@@ -16,21 +17,21 @@ public struct SegmentScrub: Sendable {
     public private(set) var isDone = false
 
     let path: String
-    /// Bytes to verify, whole batches.
+    /// The number of bytes to verify, which ends at a batch boundary.
     public let byteCount: Int64
     let nextOffset: Offset
     let known: [LogDamage]
     let revision: Int
     let exchangeCount: Int64
     private var next: Offset
-    /// Of the whole log.
+    /// The leader epochs of the whole log.
     private let epochs: LeaderEpochs
     private var file: FileID?
 
-    /// Where it began; all before is left as it is known.
+    /// The position where the scrub began. It says nothing about earlier bytes.
     fileprivate let start: Int64
 
-    /// - Parameter place: Of a batch to begin at; nil: the segment's beginning.
+    /// - Parameter place: The batch to start at; nil starts at the beginning of the segment.
     init(
         _ number: Int, of log: PartitionLog, byteCount: Int64, nextOffset: Offset,
         from place: RecentPositions.Place? = nil
@@ -59,7 +60,7 @@ public struct SegmentScrub: Sendable {
         if isDone { close(on: disk) }
     }
 
-    /// Gives the file back before the end.
+    /// Closes the file, for a scrub that is abandoned early.
     public mutating func close(on disk: any Disk) {
         if let file { disk.close(file) }
         file = nil
@@ -100,7 +101,7 @@ public struct SegmentScrub: Sendable {
         if verifiedByteCount >= byteCount { isDone = true }
     }
 
-    /// Takes note of damage from here on, and goes on behind it.
+    /// Records damage at the current position and continues after it.
     private mutating func found(_ evidence: LogDamage.Evidence, byteCount: Int64, upTo end: Offset) {
         damages.append(
             LogDamage(
@@ -111,10 +112,10 @@ public struct SegmentScrub: Sendable {
 }
 
 extension PartitionLog {
-    /// A scrub of the first segment with durable bytes after the one that begins at `segment`, or of the first at all; nil
-    /// after the last. The active one is scrubbed as far as it is durable.
+    /// Starts a scrub of the next segment with durable bytes after the base offset `segment`, or of the first one if
+    /// that is nil. Returns nil after the last segment. The active segment is scrubbed as far as it is durable.
     ///
-    /// Until it is done readers check what they get: the scrub brings bytes from the device into the page cache.
+    /// The scrub loads bytes from the device into the page cache, so readers verify the segment until it is done.
     public mutating func beginScrub(after segment: Offset?) -> SegmentScrub? {
         let next = segments.firstIndex { $0.durableByteCount > 0 && $0.baseOffset > segment ?? Offset(-1) }
         guard let next else { return nil }
@@ -125,8 +126,8 @@ extension PartitionLog {
             nextOffset: found.isDurable ? found.nextOffset : durableOffset)
     }
 
-    /// Takes note of what a scrub has found, unless the log was cut, mended or compacted meanwhile or the segment is gone:
-    /// what is damaged is not given to readers, and can be mended.
+    /// Records a scrub's findings, so that damaged data is withheld from readers and can be repaired. The findings are
+    /// ignored if the log was truncated, repaired or compacted meanwhile, or the segment is gone.
     public mutating func note(_ scrub: SegmentScrub) {
         guard scrub.revision == revision, scrub.exchangeCount == exchangeCount,
             let number = segments.firstIndex(where: { $0.baseOffset == scrub.segment })

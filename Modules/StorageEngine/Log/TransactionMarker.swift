@@ -5,13 +5,14 @@ public import Primitives
 /// What a transaction coordinator orders a partition to write: how one producer's transaction ended (KIP-98).
 public struct TransactionMarker: Hashable, Sendable {
     public let producerID: ProducerID
-    /// In version 2 one more than the epoch of the records it ends (KIP-890).
+    /// In transaction version 2, one more than the epoch of the transaction's records (KIP-890).
     public let producerEpoch: ProducerEpoch
-    /// False aborts.
+    /// True to commit, false to abort.
     public let committed: Bool
-    /// Leader epoch of the coordinator's partition of `__transaction_state`: a coordinator that was replaced is refused.
+    /// Leader epoch of the coordinator's partition of `__transaction_state`: a coordinator that was replaced is
+    /// refused.
     public let coordinatorEpoch: Int32
-    /// `transaction.version` of the producer: 1 or 2. Below 2 an epoch equal to that of the records is right.
+    /// The producer's `transaction.version`: 1 or 2. In version 1 the marker has the same epoch as the records.
     public let transactionVersion: Int16
 
     public init(
@@ -26,13 +27,13 @@ public struct TransactionMarker: Hashable, Sendable {
     }
 }
 
-/// A transaction whose records a reader of committed ones passes over; an entry of `<base>.txnindex`.
+/// A transaction whose records read_committed consumers skip; an entry of `<base>.txnindex`.
 public struct AbortedTransaction: Hashable, Sendable {
     public let producerID: ProducerID
     public let firstOffset: Offset
-    /// The marker's.
+    /// The offset of the abort marker.
     public let lastOffset: Offset
-    /// The last stable offset once this transaction had ended: no transaction that a later entry tells of began below.
+    /// The last stable offset just after this transaction ended. No transaction in a later entry began below it.
     public let lastStableOffset: Offset
 
     public init(producerID: ProducerID, firstOffset: Offset, lastOffset: Offset, lastStableOffset: Offset) {
@@ -48,6 +49,6 @@ public struct OpenTransaction: Hashable, Sendable {
     public let producerID: ProducerID
     public let producerEpoch: ProducerEpoch
     public let firstOffset: Offset
-    /// When the producer wrote here last.
+    /// When the producer last wrote to this log.
     public let lastWrite: Timestamp
 }

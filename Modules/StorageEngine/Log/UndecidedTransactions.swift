@@ -2,10 +2,9 @@
 
 internal import Primitives
 
-/// Transactions of one log that a reader of committed records must not reach: without a marker, or with one that is not
-/// below the high watermark yet.
+/// The transactions that read_committed consumers may not read yet: those without a marker below the high watermark.
 ///
-/// In the order of their first offsets, which only grow: the first one bounds the last stable offset.
+/// Entries are ordered by first offset, so the first one bounds the last stable offset.
 struct UndecidedTransactions: Sendable {
     private struct Entry: Sendable {
         let producerID: ProducerID
@@ -16,7 +15,7 @@ struct UndecidedTransactions: Sendable {
 
     private var entries: [Entry] = []
     private var endedCount = 0
-    /// Of transactions whose markers are below it only those are known that have none: a snapshot was taken there.
+    /// The offset of the snapshot that this state was loaded from. Transactions that ended below it are not listed.
     var endsKnownFrom = Offset.zero
 
     var isEmpty: Bool { entries.isEmpty }
@@ -35,7 +34,7 @@ struct UndecidedTransactions: Sendable {
         endedCount += 1
     }
 
-    /// Undoes the `begin` before.
+    /// Undoes the latest `begin`.
     mutating func forgetLatest(since start: Offset) {
         let last = entries.removeLast()
         precondition(last.firstOffset == start, "the transaction at \(last.firstOffset) is undone, not \(start)")
@@ -47,7 +46,7 @@ struct UndecidedTransactions: Sendable {
         endedCount -= 1
     }
 
-    /// Drops those that ended below the high watermark.
+    /// Drops the transactions that ended below the high watermark.
     mutating func settle(below highWatermark: Offset) {
         guard endedCount > 0 else { return }
         let before = entries.count
@@ -55,13 +54,14 @@ struct UndecidedTransactions: Sendable {
         endedCount -= before - entries.count
     }
 
-    /// First offset of the first transaction that has no marker below `highWatermark`, which is `endsKnownFrom` at least.
+    /// The start of the first transaction without a marker below `highWatermark`, which must be at least
+    /// `endsKnownFrom`.
     func firstOffset(undecidedAt highWatermark: Offset) -> Offset? {
         guard endedCount > 0 else { return entries.first?.firstOffset }
         return entries.first { $0.end.map { $0 >= highWatermark } ?? true }?.firstOffset
     }
 
-    /// First offset of the first transaction without a marker, that of `producer` left out.
+    /// The start of the first transaction without a marker, ignoring that of `producer`.
     func firstOpenOffset(but producer: ProducerID) -> Offset? {
         entries.first { $0.end == nil && $0.producerID != producer }?.firstOffset
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Which bytes of a segment are known to be what was written: appended by this process, or checked since the log was opened.
+/// The bytes of a segment that are known to be intact: appended by this process, or verified since the log was opened.
 ///
-/// Few ranges, in order, none touching the next. Forgetting one costs a check and is never wrong, so their number is bounded.
+/// The ranges are sorted and never adjacent. Their number is bounded, because forgetting one only costs another check.
 struct VerifiedRanges: Equatable, Sendable {
     static let countMax = 64
 
@@ -11,7 +11,7 @@ struct VerifiedRanges: Equatable, Sendable {
     mutating func add(_ range: Range<Int64>) {
         guard !range.isEmpty else { return }
         if let last = ranges.last, last.contains(range.lowerBound) || last.upperBound == range.lowerBound {
-            // Appends and the one who reads on: the common case moves one end.
+            // Fast path for appends and sequential reads, which only extend the last range.
             ranges[ranges.count - 1] = last.lowerBound..<max(last.upperBound, range.upperBound)
             return
         }

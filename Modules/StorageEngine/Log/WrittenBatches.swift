@@ -3,13 +3,13 @@
 public import Primitives
 internal import RecordBatch
 
-/// The batches of a log's last write, in the memory they came in: followers are sent them without a read.
+/// The batches of a log's last write, still in their receive buffers, so that followers get them without a disk read.
 ///
-/// That memory is kept until `removeAll`, so whoever keeps them lets go at the end of the round.
+/// The buffers are retained until `removeAll`, which the owner must call at the end of the round.
 public struct WrittenBatches: Sendable {
-    /// Whole batches as they lie in the log.
+    /// Consecutive whole batches, exactly as stored in the log.
     public struct Run: Equatable, Sendable {
-        /// In order, without gaps.
+        /// The bytes of the batches, in order and without gaps.
         public private(set) var pieces: [SharedBytes] = []
         public private(set) var byteCount = 0
         public private(set) var nextOffset: Offset
@@ -49,7 +49,7 @@ public struct WrittenBatches: Sendable {
         stamps = .empty
     }
 
-    /// Takes what has been written; the memory of the arrays takes turns.
+    /// Takes over the written entries. The two arrays are swapped, so that their storage is reused.
     mutating func take(_ staging: inout Staging) {
         removeAll()
         swap(&entries, &staging.entries)
