@@ -9,14 +9,15 @@ internal import WireProtocol
 
 /// Rows that several processes read, search and change: the newest record of each key in a compacted topic.
 ///
-/// The key of a record is `kind/id`, its value a JSON object. Each process follows the topic into a SQLite file of its own and
-/// reads from there. A change is decided on the rows as they are, and written as one batch only if the topic still ends where
-/// the decision looked: else it is decided anew. So changes are never mixed, without locks and whichever process dies.
+/// A record's key is `kind/id` and its value is a JSON object. Each process copies the topic into its own SQLite file
+/// and reads from there. A change is decided on a snapshot of the rows and written as one batch, but only if the topic
+/// still ends at that snapshot's offset; otherwise it is decided again. Changes are therefore serialized without locks,
+/// even if a process dies.
 /// - SeeAlso: docs/formats/tables.md
 public actor Table {
-    /// Of the record header that tells which change a record belongs to.
+    /// The name of the record header that holds the id of the record's change.
     private static let changeHeader = "change"
-    /// How long a reader rests when the topic does not exist or cannot be read.
+    /// How long to wait before retrying when the topic does not exist or cannot be read.
     private static let restMilliseconds = 500
 
     private let settings: TableSettings
@@ -28,7 +29,7 @@ public actor Table {
     private let partition: TopicPartition
 
     private var following: Task<Void, Never>?
-    /// How far the topic was read; nil while the rows are not all those of the topic.
+    /// How far the topic has been read; nil until the index has caught up with it.
     private var position: Offset?
     private var hasTopic = false
     /// Why the topic cannot be read; nil while it can.
@@ -37,7 +38,7 @@ public actor Table {
     private var isClosed = false
     private var waiting: [(offset: Offset, number: Int, continuation: CheckedContinuation<Bool, Never>)] = []
     private var waitCount = 0
-    /// One change at a time: those of one process need not find out from the topic that they were in each other's way.
+    /// Serializes this process's changes, so that they do not conflict with each other in the topic.
     private var isChanging = false
     private var turns: [CheckedContinuation<Void, Never>] = []
 
@@ -45,7 +46,7 @@ public actor Table {
     ///
     /// - Parameters:
     ///   - admin: Creates the topic when the first row is written.
-    ///   - report: Told in a sentence why the topic cannot be read, once for each time it begins.
+    ///   - report: Receives the reason why the topic cannot be read, once for each outage or new reason.
     public init(
         _ settings: TableSettings, client: MyelinClient, admin: AdminClient,
         report: @escaping @Sendable (String) -> Void
@@ -79,9 +80,9 @@ public actor Table {
 
     // MARK: Reading
 
-    /// Reads rows as they were at one moment: own changes are among them, those of other processes after a few milliseconds.
+    /// Reads a snapshot of the rows. It includes this process's changes; those of others appear within milliseconds.
     ///
-    /// Waits while the index is built. An index that is there is read even when the topic cannot be.
+    /// Waits while the index is being built. A complete index is readable even while the topic is not.
     public nonisolated func read<Value: Sendable>(
         _ body: @escaping @Sendable (TableRows) throws -> Value
     ) async throws -> Value {
@@ -97,7 +98,7 @@ public actor Table {
         }
     }
 
-    /// Waits until everything is read that the topic had when this was called.
+    /// Waits until the index has everything that the topic held when this was called.
     public func catchUp() async throws {
         let deadline = ContinuousClock.now + .milliseconds(settings.changeMilliseconds)
         try await reach(try await end(), until: deadline)
@@ -105,10 +106,10 @@ public actor Table {
 
     // MARK: Changing
 
-    /// Changes rows by a decision on them.
+    /// Runs `decide` on a snapshot of the rows and writes its change atomically.
     ///
-    /// - Parameter decide: Gives what is to be written and the answer for the caller. Called again when another process was
-    ///   quicker; what it throws is thrown on, once it is certain that the rows were the newest.
+    /// - Parameter decide: Returns the change to write and the caller's result. It is called again if another process
+    ///   wrote first. An error that it throws is rethrown once the snapshot is known to have been current.
     /// - Throws: `TableError.unknownOutcome` when the change may have been written; after any other error it was not.
     public func change<Answer: Sendable>(
         _ decide: @escaping @Sendable (TableRows) throws -> (TableChange, Answer)
@@ -125,7 +126,7 @@ public actor Table {
         }
     }
 
-    /// A batch whose answer was lost. It is stored at `position` or nowhere, perhaps only later.
+    /// A write whose response was lost. If it is stored at all, possibly later, it is stored at `position`.
     private struct LostWrite<Answer: Sendable> {
         let change: String
         let position: Offset
@@ -145,7 +146,7 @@ public actor Table {
                 lost = []
                 return stored.answer
             }
-            // The topic went on without them.
+            // Other records have taken these positions, so these writes can no longer succeed.
             lost.removeAll { $0.position < look.position }
             guard case .success(let (change, answer)) = look.value, !change.rows.isEmpty else {
                 let end = try await end()
@@ -163,7 +164,7 @@ public actor Table {
             switch try await append(records(of: change, id), at: look.position) {
             case .stored(let end):
                 lost = []
-                // It is stored, even if it cannot be read back in time.
+                // The change is stored, so it succeeds even if it cannot be read back in time.
                 try? await reach(end, until: deadline)
                 return answer
             case .moved(let end): try await reach(end, until: deadline)
@@ -172,7 +173,7 @@ public actor Table {
         }
     }
 
-    /// What is decided on the rows as they are; nil when the index has to be built first.
+    /// Runs `decide` on a snapshot of the rows; nil if the index must be built first.
     private func look<Decision: Sendable>(
         for changes: [String], _ decide: @escaping @Sendable (TableRows) throws -> Decision
     ) async throws -> TableIndex.Look<Result<Decision, any Error>>? {
@@ -201,7 +202,7 @@ public actor Table {
         if turns.isEmpty { isChanging = false } else { turns.removeFirst().resume() }
     }
 
-    /// What became of a batch.
+    /// The outcome of a conditional append.
     private enum Appending {
         case stored(end: Offset)
         /// Another process has written meanwhile.
@@ -232,7 +233,7 @@ public actor Table {
         }
     }
 
-    /// Where the topic ends; 0 where there is none yet.
+    /// The topic's end offset; 0 if the topic does not exist yet.
     private func end() async throws -> Offset {
         if !hasTopic, try await findTopic() == nil { return .zero }
         return try await client.offsets(
@@ -246,7 +247,7 @@ public actor Table {
         return nil
     }
 
-    /// Another process may do the same at the same time.
+    /// Creates the topic. It is not an error if another process creates it first.
     private func createTopic() async throws {
         try await admin.createStateTopic(settings.topic, configs: ["delete.retention.ms": "86400000"])
         hasTopic = true
@@ -281,7 +282,7 @@ public actor Table {
 
     private func rest() async { try? await Task.sleep(for: .milliseconds(Self.restMilliseconds)) }
 
-    /// Reads the topic on for as long as that works.
+    /// Follows the topic until an error occurs or the task is cancelled.
     private func follow(_ topicID: String) async throws {
         position = nil
         let end = try await end()
@@ -290,7 +291,7 @@ public actor Table {
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.readOn(from: next, completeAt: end) }
             group.addTask { try await self.watch(topicID) }
-            // Neither ends before it fails or is cancelled.
+            // Both tasks run until they fail or are cancelled.
             _ = try await group.next()
         }
     }
@@ -321,7 +322,8 @@ public actor Table {
         }
     }
 
-    /// Fails when the topic is no longer the one that is read: one of the same name may have as many records.
+    /// Throws if the topic was deleted or re-created. Offsets cannot reveal that, since a new topic may be just as
+    /// long.
     private func watch(_ topicID: String) async throws {
         while true {
             try await Task.sleep(for: .milliseconds(settings.watchMilliseconds))
@@ -329,18 +331,18 @@ public actor Table {
                 guard try await findTopic().map({ "\($0)" }) == topicID else { throw TableInterruption.topicReplaced }
                 if position != nil { try await index.rest(at: now) }
             } catch let error as RPCError {
-                // The node that was asked is away; the topic may well be read from others.
+                // This node is unreachable, but the topic may still be readable from others.
                 guard error.code != .cancelled else { throw error }
             }
         }
     }
 
-    /// Has the follower begin with an empty index.
+    /// Makes the task that follows the topic start over with an empty index.
     private func replaceIndex() { (isIndexDamaged, position) = (true, nil) }
 
     private var now: Timestamp { Timestamp(Int64(Date().timeIntervalSince1970 * 1000)) }
 
-    /// nil for a record that is none of a table.
+    /// Returns nil for a record whose key is not of the form `kind/id`.
     private static func row(_ record: ConsumerRecord) -> FollowedRow? {
         guard let key = record.keyText, let slash = key.firstIndex(of: "/") else { return nil }
         let change = record.headers.first { $0.key == SharedBytes(changeHeader) }?.value
@@ -382,7 +384,7 @@ public actor Table {
     }
 }
 
-/// Why a follower begins again.
+/// Why following the topic must start over.
 private enum TableInterruption: Error, CustomStringConvertible {
     case indexLost
     case topicReplaced

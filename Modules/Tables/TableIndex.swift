@@ -5,21 +5,21 @@ internal import GRDB
 package import Primitives
 internal import Synchronization
 
-/// The SQLite file that has what was read of a table's topic, and how far that was.
+/// The SQLite file that holds the rows read from a table's topic, and the offset reached.
 package final class TableIndex: Sendable {
-    /// Deletions are kept in a compacted topic for a day (`delete.retention.ms`): an index that was away for longer may have
-    /// missed some, and is built again.
+    /// The topic keeps tombstones for a day (`delete.retention.ms`). An index that was offline for nearly that long may
+    /// have missed some, and is rebuilt.
     private static let absenceMillisecondsMax: Int64 = 20 * 3_600 * 1_000
-    /// How old the note may get that the index is up to date.
+    /// How often the `seen` time is refreshed while the index is up to date.
     private static let noteMillisecondsMax: Int64 = 600 * 1_000
-    /// Changes whose outcome somebody may still ask for.
+    /// Change ids are remembered for this many offsets, so that a writer can look up a write whose response was lost.
     private static let rememberedOffsetCount: Int64 = 10_000
 
     private let settings: TableSettings
     private let current: Mutex<DatabasePool>
     private var pool: DatabasePool { current.withLock { $0 } }
 
-    /// Opens the file; one that cannot be read, or is laid out otherwise, is replaced by an empty one.
+    /// Opens the file. If it is corrupt or has a different layout, it is replaced by an empty index.
     package init(_ settings: TableSettings) throws {
         self.settings = settings
         let pool: DatabasePool
@@ -37,7 +37,7 @@ package final class TableIndex: Sendable {
         var configuration = Configuration()
         configuration.maximumReaderCount = 4
         configuration.busyMode = .timeout(5)
-        // What a crash takes is read again from the topic.
+        // Anything lost in a crash is read again from the topic.
         configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL") }
         let pool = try DatabasePool(path: settings.indexPath, configuration: configuration)
         try pool.write { database in
@@ -83,16 +83,16 @@ package final class TableIndex: Sendable {
         return [.SQLITE_CORRUPT, .SQLITE_NOTADB, .SQLITE_CANTOPEN].contains(error.resultCode)
     }
 
-    /// An error in a few words, without the query that met it.
+    /// A short description of an error, without the SQL that caused it.
     package static func text(of error: any Error) -> String {
         guard let error = error as? DatabaseError else { return "\(error)" }
         return "the SQLite file: \(error.message ?? "\(error.resultCode)")"
     }
 
-    /// Whether somebody has deleted the file under the process.
+    /// Whether the file was deleted while the process was using it.
     package var isMissing: Bool { !FileManager.default.fileExists(atPath: settings.indexPath) }
 
-    /// Goes on with an empty file. Reads that are under way end with the old one.
+    /// Switches to a new, empty file. Reads in progress finish on the old one.
     package func replace() throws {
         try current.withLock { pool in
             try Self.remove(settings.indexPath)
@@ -104,8 +104,8 @@ package final class TableIndex: Sendable {
 
     // MARK: State
 
-    /// Names in `state`: `layout`; `topic` of which it is, by id; `position` up to which that was read; `complete` once it had all
-    /// that the topic had; `seen`, when it was up to date last.
+    /// The keys in `state` are `layout`, `topic` (the topic's id), `position` (the offset reached), `complete` (whether
+    /// the index has ever caught up) and `seen` (when it was last up to date).
     private static func state<Value: DatabaseValueConvertible>(
         _ name: String, as type: Value.Type, in database: Database
     ) throws -> Value? {
@@ -129,23 +129,23 @@ package final class TableIndex: Sendable {
 
     // MARK: Reading
 
-    /// nil while the rows are being read from the topic for the first time.
+    /// Runs `body` on a snapshot of the rows. Returns nil while the index is still being built.
     package func read<Value: Sendable>(_ body: @escaping @Sendable (TableRows) throws -> Value) async throws -> Value? {
         try await pool.read { database in
             try Self.isComplete(database) ? .some(try body(TableRows(database: database))) : nil
         }
     }
 
-    /// What somebody decides on, all of one moment.
+    /// A decision's result and the state of the index, all from one snapshot.
     package struct Look<Value: Sendable>: Sendable {
         package let value: Value
         /// How far the topic had been read.
         package let position: Offset
-        /// Which of the changes asked for are among the rows.
+        /// The requested change ids that have been applied.
         package let known: Set<String>
     }
 
-    /// The same for who wants to write.
+    /// Like `read`, and also returns what a writer needs: the position, and which of `changes` were applied.
     package func look<Value: Sendable>(
         for changes: [String], _ body: @escaping @Sendable (TableRows) throws -> Value
     ) async throws -> Look<Value>? {
@@ -162,12 +162,12 @@ package final class TableIndex: Sendable {
 
     // MARK: Following
 
-    /// Forgets everything if it is of another topic, is ahead of it, or was away for too long.
+    /// Clears the index if it belongs to another topic, is ahead of the topic, or was offline for too long.
     ///
     /// - Parameters:
-    ///   - topicID: Empty where there is no topic.
-    ///   - end: Of the topic. An index that has everything up to there is complete.
-    /// - Returns: where to read on.
+    ///   - topicID: Empty if the topic does not exist.
+    ///   - end: The topic's end offset. An index that has reached it is complete.
+    /// - Returns: The offset at which to continue reading.
     package func begin(with topicID: String, endingAt end: Offset, at now: Timestamp) async throws -> Offset {
         try await pool.write { [settings] database in
             let known = try Self.state("topic", as: String.self, in: database)
@@ -185,7 +185,7 @@ package final class TableIndex: Sendable {
         }
     }
 
-    /// Notes that nothing new has come.
+    /// Records that the index is still up to date.
     package func rest(at now: Timestamp) async throws {
         try await pool.write { try Self.noteUpToDate(at: now, in: $0) }
     }
@@ -197,12 +197,12 @@ package final class TableIndex: Sendable {
         try set("complete", true, in: database)
     }
 
-    /// Forgets everything, because the topic does not go on where this ends.
+    /// Clears the index, for when its position is outside the topic's range of offsets.
     package func clear() async throws { try await pool.write { [settings] in try Self.clear($0, settings) } }
 
-    /// Takes over rows in the order of the topic, and with them how far it was read.
+    /// Applies rows in topic order and stores the new position in the same transaction.
     ///
-    /// - Parameter isComplete: Whether that is all that the topic had when reading began.
+    /// - Parameter isComplete: Whether `position` has reached the end that the topic had when reading began.
     package func apply(_ rows: [FollowedRow], upTo position: Offset, isComplete: Bool, at now: Timestamp) async throws {
         try await pool.write { [settings] database in
             for row in rows { try Self.apply(row, settings, in: database) }
@@ -246,7 +246,7 @@ package final class TableIndex: Sendable {
         ).execute(arguments: [row.kind, row.id])
     }
 
-    /// Whether it is a JSON object, or the deletion of one.
+    /// Whether the value is a JSON object or a tombstone.
     private static func isDocument(_ text: String?, in database: Database) throws -> Bool {
         guard let text else { return true }
         let type = try String.fetchOne(

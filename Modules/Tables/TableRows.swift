@@ -17,9 +17,10 @@ public struct TableRows {
     /// Documents of one kind, ascending by id.
     ///
     /// - Parameters:
-    ///   - member: Only rows whose document has `value` there. One of `TableSettings.indexedMembers`, else all rows are looked at.
-    ///   - after: Only rows whose id is greater; where the page before ended.
-    ///   - start: How many are left out at the beginning.
+    ///   - member: Selects rows whose JSON field `member` equals `value`. Unless it is one of
+    ///     `TableSettings.indexedMembers`, all rows of the kind are scanned.
+    ///   - after: Selects rows with a greater id. Pass the last id of the previous page.
+    ///   - start: The number of rows to skip.
     public func documents(
         _ kind: String, where member: String? = nil, is value: String = "", after: String = "",
         atMost count: Int = .max, from start: Int = 0
@@ -34,7 +35,7 @@ public struct TableRows {
             database.cachedStatement(sql: sql + " ORDER BY id LIMIT :count OFFSET :start"), arguments: arguments)
     }
 
-    /// Documents of one kind whose member has a number up to `limit`, the smallest first.
+    /// Documents of one kind whose numeric field `member` is at most `limit`, smallest first.
     public func documents(
         _ kind: String, where member: String, upTo limit: Int64, atMost count: Int = .max
     ) throws -> [String] {
@@ -45,8 +46,8 @@ public struct TableRows {
             arguments: [kind, limit, count])
     }
 
-    /// Documents of one kind in which every word of `text` begins some word: first those that have all in the first of their
-    /// searched members, then the others. Ranking them further would take longer than finding them.
+    /// Documents of one kind in which every word of `text` is a prefix of some word. Documents that match in their
+    /// first searched field come first. Further ranking would cost more than the search itself.
     public func search(_ kind: String, _ text: String, atMost count: Int, from start: Int = 0) throws -> [String] {
         guard let words = Self.query(text) else { return [] }
         return try String.fetchAll(
@@ -63,7 +64,7 @@ public struct TableRows {
             arguments: ["title": "title : (\(words))", "words": words, "kind": kind, "count": count, "start": start])
     }
 
-    /// The same among the documents whose member has `value`, ascending by id.
+    /// Like the plain search, but only among documents whose field `member` equals `value`, and sorted by id.
     public func search(
         _ kind: String, _ text: String, where member: String, is value: String, atMost count: Int, from start: Int = 0
     ) throws -> [String] {
@@ -78,7 +79,7 @@ public struct TableRows {
             arguments: ["words": words, "kind": kind, "value": value, "count": count, "start": start])
     }
 
-    /// Asks for all words of a text, each quoted, so that nothing is taken for an operator of the query language.
+    /// Builds a prefix query for the words of `text`. Each is quoted, so that none is read as a query operator.
     private static func query(_ text: String) -> String? {
         let words = text.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }
         return words.isEmpty ? nil : words.joined(separator: " ")
@@ -96,7 +97,7 @@ public struct TableRows {
             database.cachedStatement(sql: "SELECT count(*) FROM rows WHERE kind = ?"), arguments: [kind]) ?? 0
     }
 
-    /// Differs for tables whose rows differ, and for no others.
+    /// A hash of all rows. Two tables have the same digest exactly when their rows are equal.
     public func digest() throws -> String {
         var hash = SHA256()
         let rows = try Row.fetchCursor(database, sql: "SELECT kind, id, document FROM rows ORDER BY kind, id")
@@ -109,7 +110,7 @@ public struct TableRows {
         return hash.finalize().map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
     }
 
-    /// A member's name is the program's, never a user's; even so nothing but a name gets into the query.
+    /// The SQL expression for a JSON field. Field names come from code, never from users, but are checked anyway.
     static func expression(of member: String) -> String {
         precondition(member.allSatisfy { $0.isLetter || $0.isNumber }, "\(member) is not the name of a member")
         return "json_extract(document, '$.\(member)')"

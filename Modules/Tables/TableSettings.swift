@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a table is called, and what can be looked for in it.
+/// Where a table is stored, and which fields can be looked up or searched.
 public struct TableSettings: Hashable, Sendable {
     /// The compacted topic that has the rows.
     public var topic: String
     /// File of the SQLite index. It can be deleted at any time, and is then built again.
     public var indexPath: String
-    /// Members of documents by which rows are found without looking at all of their kind.
+    /// The JSON fields that have an index, so that a lookup by them does not scan all rows of a kind.
     public var indexedMembers: [String]
-    /// Members of documents whose words are searched, by kind; what is found in the first one comes first.
+    /// The JSON fields for full-text search, by kind. Matches in the first field rank first.
     public var searchedMembers: [String: [String]]
-    /// Time that a change may take, with all that it waits for.
+    /// The timeout of a change, including all its waits.
     public var changeMilliseconds: Int64 = 10_000
-    /// How often a reader looks whether the topic is still the one that it reads, and not one of the same name.
+    /// How often to check whether the topic was deleted and re-created under the same name.
     public var watchMilliseconds: Int64 = 5_000
 
     public init(
@@ -24,16 +24,16 @@ public struct TableSettings: Hashable, Sendable {
         self.searchedMembers = searchedMembers
     }
 
-    /// Differs for indexes that have other tables or columns.
+    /// Identifies the SQLite schema. An index with a different layout is rebuilt.
     var layout: String {
         let searched = searchedMembers.sorted { $0.key < $1.key }.map { "\($0.key):\($0.value.joined(separator: ","))" }
         return "3 " + ([indexedMembers.joined(separator: ",")] + searched).joined(separator: " ")
     }
 }
 
-/// What is written to a table: all of it, as one batch, or nothing.
+/// Rows that are written to a table atomically, as one batch.
 public struct TableChange: Hashable, Sendable {
-    /// One row as it is to be.
+    /// The new contents of one row.
     public struct Row: Hashable, Sendable {
         public var kind: String
         public var id: String
@@ -53,9 +53,9 @@ public struct TableChange: Hashable, Sendable {
 
 /// Why a table cannot do what it was asked.
 public enum TableError: Error, Hashable, Sendable {
-    /// Others kept changing the table, or the topic did not answer in time. Nothing was written.
+    /// Other processes kept changing the table, or the topic did not answer in time. Nothing was written.
     case timedOut(topic: String, because: String)
-    /// The answer to a write was lost, and the topic could not be read on to see whether it was stored.
+    /// The response to a write was lost, and the topic could not be read to see whether the write was stored.
     case unknownOutcome(topic: String)
     /// The process is stopping.
     case closed
