@@ -4,14 +4,14 @@ public import Primitives
 
 /// What one client is asked to push (KIP-714).
 public struct ClientSubscription: Hashable, Sendable {
-    /// Prefixes of names, sorted; `*` alone stands for all, none for nothing.
+    /// Sorted metric name prefixes. A single `*` means all metrics; an empty list means none.
     public let metrics: [String]
     public let intervalMilliseconds: Int32
 
-    /// How often a client asks again that is asked for nothing: five minutes, as in Kafka.
+    /// The interval for a client with no subscribed metrics: five minutes, as in Kafka.
     public static let idleIntervalMilliseconds: Int32 = 300_000
 
-    /// Several subscriptions taken together: all their metrics, at the shortest interval.
+    /// Merges several subscriptions: all their metrics, at the shortest interval.
     public init(_ subscriptions: [(metrics: [String], intervalMilliseconds: Int32)]) {
         let wanted = subscriptions.filter { !$0.metrics.isEmpty }
         let prefixes = Set(wanted.flatMap(\.metrics))
@@ -19,7 +19,7 @@ public struct ClientSubscription: Hashable, Sendable {
         intervalMilliseconds = wanted.map(\.intervalMilliseconds).min() ?? Self.idleIntervalMilliseconds
     }
 
-    /// Equal for equal subscriptions, on every broker.
+    /// Derived from the contents, so that every broker computes the same id.
     public var id: Int32 {
         let text = metrics.joined(separator: ",") + "/\(intervalMilliseconds)"
         return Int32(bitPattern: CRC32C.checksum(of: SharedBytes(Array(text.utf8))))
@@ -28,21 +28,21 @@ public struct ClientSubscription: Hashable, Sendable {
 
 /// The clients that were told what to push (KIP-714), and what each pushed last.
 public struct ClientInstances: Sendable {
-    /// Why a client is not heard.
+    /// Why a client's request is rejected.
     public enum Refusal: Error, Hashable, Sendable {
-        /// It came before its interval was over.
+        /// The request came before the client's interval had passed.
         case tooSoon
-        /// It said before that it ends.
+        /// The client has already announced that it is terminating.
         case ended
-        /// What it was told to push is no longer what is wanted: it may ask again at once.
+        /// The client's subscription is out of date. It may fetch the new one at once.
         case unknownSubscription
     }
 
-    /// Clients remembered at once; beyond that the eighth that was silent for longest is forgotten.
+    /// The most clients tracked at once. At the limit, the eighth of them that has been silent longest is evicted.
     public static let countMax = 4_096
-    /// Numbers kept of all clients together; a push that does not fit leaves none.
+    /// The most readings kept for all clients together. A client whose push does not fit keeps none.
     public static let readingCountMax = 20_000
-    /// What is kept of a client id, in UTF-8 bytes.
+    /// Client ids are truncated to this many UTF-8 bytes.
     public static let clientIDByteCountMax = 128
 
     private struct Instance {
@@ -51,12 +51,12 @@ public struct ClientInstances: Sendable {
         var lastPushAt: Instant?
         var lastHeardAt: Instant
         var intervalMilliseconds: Int32
-        /// It was told that its subscription is out of date.
+        /// Whether the client was told that its subscription is out of date.
         var mayAskAgain = false
         var isEnding = false
         var readings: [ClientReading] = []
 
-        /// Timers of clients are not exact, so nine tenths of the interval are enough.
+        /// Clients' timers are inexact, so nine tenths of the interval is accepted.
         func isEarly(_ last: Instant, _ now: Instant) -> Bool {
             now.milliseconds(since: last) < Int64(intervalMilliseconds) * 9 / 10
         }
@@ -69,7 +69,7 @@ public struct ClientInstances: Sendable {
 
     public var count: Int { instances.count }
 
-    /// A client asks what to push.
+    /// Handles a client's request for its subscription (GetTelemetrySubscriptions).
     public mutating func get(
         _ id: ClientInstanceID, clientID: String, _ subscription: ClientSubscription, at now: Instant
     ) throws(Refusal) {
@@ -83,14 +83,14 @@ public struct ClientInstances: Sendable {
         instances[id] = instance
     }
 
-    /// A client wants to push what `subscriptionID` told it to; the last push of one that ends is taken whenever it comes.
+    /// Admits a client's push for `subscriptionID`. The final push of a terminating client is never too early.
     public mutating func push(
         _ id: ClientInstanceID, clientID: String, subscriptionID: Int32, isEnding: Bool,
         _ subscription: ClientSubscription, at now: Instant
     ) throws(Refusal) {
         var instance = instance(id, clientID, subscription, at: now)
         guard !instance.isEnding else { throw .ended }
-        // The first push after each answer to what to push comes when it comes.
+        // The first push after each subscription request is never too early.
         if let last = instance.lastPushAt, !isEnding, last > instance.lastGetAt ?? last.advanced(byMilliseconds: -1),
             instance.isEarly(last, now)
         {
@@ -104,7 +104,7 @@ public struct ClientInstances: Sendable {
         if instance.mayAskAgain { throw .unknownSubscription }
     }
 
-    /// Keeps what a client pushed in place of what it pushed before; a client that ends leaves nothing.
+    /// Replaces a client's readings. A terminating client keeps none.
     public mutating func keep(_ readings: [ClientReading], of id: ClientInstanceID) {
         guard var instance = instances[id] else { return }
         readingCount -= instance.readings.count
@@ -114,10 +114,10 @@ public struct ClientInstances: Sendable {
         instances[id] = instance
     }
 
-    /// The numbers of clients that pushed lately, of clients with one client id added up; sorted.
+    /// The readings of recently active clients, summed per client id and sorted.
     public func readings(at now: Instant) -> [(clientID: String, reading: ClientReading)] {
         var sums: [Place: Double] = [:]
-        // Three pushes missed: whatever it was, it is so no longer.
+        // After three missed pushes, a client's readings are stale.
         for instance in instances.values
         where now.milliseconds(since: instance.lastHeardAt) <= 3 * Int64(instance.intervalMilliseconds) {
             for reading in instance.readings {
@@ -148,7 +148,7 @@ extension ClientInstances {
         }
     }
 
-    /// The one that is known, or a new one, which is not remembered yet.
+    /// The known instance, or a new one that is not yet stored.
     private mutating func instance(
         _ id: ClientInstanceID, _ clientID: String, _ subscription: ClientSubscription, at now: Instant
     ) -> Instance {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The id that a client has for as long as it lives (KIP-714), whatever brokers it talks to.
+/// The id that a client keeps for its lifetime, across all brokers (KIP-714).
 public struct ClientInstanceID: Hashable, Sendable {
     public let high: UInt64
     public let low: UInt64
 
-    /// Both halves, most significant first.
     public init(high: UInt64, low: UInt64) {
         self.high = high
         self.low = low
@@ -13,7 +12,7 @@ public struct ClientInstanceID: Hashable, Sendable {
 }
 
 extension ClientInstanceID: CustomStringConvertible {
-    /// 32 hexadecimal digits in five groups, as people write a UUID.
+    /// The usual UUID form: 32 hexadecimal digits in five groups.
     public var description: String {
         let digits = [high, low].map { half in
             let text = String(half, radix: 16)
@@ -27,7 +26,7 @@ extension ClientInstanceID: CustomStringConvertible {
 /// One number that a client measured.
 public struct ClientReading: Hashable, Sendable {
     public let metric: String
-    /// `node.id=1`, several sorted and separated by commas; empty without any.
+    /// Sorted, comma-separated pairs such as `node.id=1`; empty if there are none.
     public let attributes: String
     public let value: Double
 

@@ -6,14 +6,14 @@ public import Primitives
 ///
 /// - SeeAlso: opentelemetry-proto, metrics/v1/metrics.proto
 public enum OTLPMetrics {
-    /// Numbers of one push that are kept; further ones are skipped.
+    /// The most readings kept from one push; the rest are skipped.
     public static let readingCountMax = 500
-    /// Attributes of one number that are kept.
+    /// The most attributes kept for one reading.
     public static let attributeCountMax = 16
-    /// Longest name and longest attributes that are kept, in UTF-8 bytes.
+    /// Readings whose name or attributes are longer than this many UTF-8 bytes are skipped.
     public static let textByteCountMax = 256
 
-    /// - Throws: for bytes that are no protocol buffer, wherever they are looked into.
+    /// - Throws: If any part that is read is not a valid protocol buffer.
     public static func readings(in bytes: SharedBytes) throws(DecodeError) -> [ClientReading] {
         var readings: [ClientReading] = []
         try forEach(1, in: bytes) { resource throws(DecodeError) in
@@ -32,7 +32,7 @@ public enum OTLPMetrics {
             guard case .bytes(let bytes) = field.value else { continue }
             switch field.number {
             case 1: name = try text(bytes)
-            // Gauge, sum: the data points of both are their field 1.
+            // Gauge (5) and sum (7) both have their data points in field 1.
             case 5, 7:
                 try forEach(1, in: bytes) { point in
                     if points.count < readingCountMax { points.append(point) }

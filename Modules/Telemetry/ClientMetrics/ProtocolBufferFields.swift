@@ -18,7 +18,7 @@ struct ProtocolBufferFields {
 
     /// The next field; nil at the end.
     ///
-    /// - Throws: for a field that is cut, and for groups, which nobody writes any more.
+    /// - Throws: If a field is truncated or uses the deprecated group encoding.
     mutating func next() throws(DecodeError) -> (number: UInt64, value: Value)? {
         guard !reader.isAtEnd else { return nil }
         let position = reader.position

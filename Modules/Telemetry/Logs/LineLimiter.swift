@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Lets one line per key and second through. Remembers a bounded number of keys.
+/// Limits log lines to one per key per second. It tracks a bounded number of keys.
 struct LineLimiter: Sendable {
     private struct Entry {
         var lastWritten: Int64
@@ -14,12 +14,13 @@ struct LineLimiter: Sendable {
 
     init(keyCountMax: Int) { self.keyCountMax = keyCountMax }
 
-    /// How many lines of the key were left out since its last one, or nil when this one is to be left out too.
+    /// Returns how many lines with this key were suppressed since the last one written, or nil to suppress this one
+    /// too.
     mutating func admit(_ key: String, atNanoseconds now: Int64) -> Int64? {
         var key = key
         if entries[key] == nil, entries.count >= keyCountMax {
             forgetOldKeys(at: now)
-            // Every remembered key was written lately: strangers invent keys.
+            // All keys are recent, as when clients invent keys on purpose. Further keys share one entry.
             if entries.count >= keyCountMax { key = "" }
         }
         guard let entry = entries[key] else {
@@ -35,7 +36,7 @@ struct LineLimiter: Sendable {
         return entry.suppressedCount
     }
 
-    /// At most once a second, because it looks at every key.
+    /// Runs at most once a second, because it visits every key.
     private mutating func forgetOldKeys(at now: Int64) {
         guard now - lastForgotten >= Self.interval || now < lastForgotten else { return }
         lastForgotten = now

@@ -2,7 +2,7 @@
 
 internal import Logging
 
-/// One line of a log before it is text.
+/// One log line before formatting.
 struct LogLine {
     /// Nanoseconds since 1970.
     let time: Int64
@@ -11,7 +11,7 @@ struct LogLine {
     let message: String
     let fields: [(key: String, value: String)]
 
-    /// With the line end. Control characters of anyone's input are escaped, so that it cannot make up lines.
+    /// The formatted line, including its newline. Control characters are escaped, so that input cannot forge lines.
     func text(_ format: LogFormat) -> String {
         switch format {
         case .text: plainText
@@ -33,7 +33,7 @@ struct LogLine {
 
     private var jsonText: String {
         let head = [("time", timeText), ("level", level.rawValue), ("logger", label), ("message", message)]
-        // A field must not pass for one of the line's own.
+        // Rename any field that would collide with a built-in one.
         let rest = fields.map { field in
             (head.contains { $0.0 == field.key } ? "field_\(field.key)" : field.key, field.value)
         }
@@ -45,8 +45,7 @@ struct LogLine {
     private var timeText: String {
         let milliseconds = time / 1_000_000
         let (day, rest) = (milliseconds / 86_400_000, milliseconds % 86_400_000)
-        // Civil date from days, years starting in March so that the leap day is the last: H. Hinnant, chrono
-        // algorithms.
+        // H. Hinnant's civil-from-days algorithm. Its years start in March, so that the leap day comes last.
         let shifted = day + 719_468
         let (era, dayOfEra) = (shifted / 146_097, shifted % 146_097)
         let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365

@@ -15,14 +15,14 @@ public enum LogFormat: String, Hashable, Sendable, CaseIterable {
     case json
 }
 
-/// Where all loggers of a process write: whole lines, to standard error unless told otherwise.
+/// The destination of all loggers in a process. It writes whole lines, to standard error by default.
 ///
-/// A line whose metadata has `LogSink.limitKey` is written at most once a second for that logger and value: for
-/// whatever a stranger can cause at will. The next one written tells how many were left out (`suppressed`).
+/// A line whose metadata has `LogSink.limitKey` is written at most once a second per logger and value. Use it for
+/// anything that a remote client can trigger at will. The next line written counts the omitted ones in `suppressed`.
 public final class LogSink: Sendable {
-    /// The metadata key that names what is limited, an address or a reason say. It is not written itself.
+    /// The metadata key whose value, such as an address or a reason, groups lines for rate limiting. It is not logged.
     public static let limitKey = "limit"
-    /// Different limited keys remembered at once; when all are fresh, further ones share one.
+    /// The most rate-limiting keys tracked at once. If all are recent, further keys share one entry.
     static let limitCountMax = 1_024
 
     private struct State {
@@ -81,8 +81,8 @@ public final class LogSink: Sendable {
         return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 
-    /// One `write` per line, so that lines of several processes do not mix. What the pipe does not take is lost: a log
-    /// must not stop the node.
+    /// One `write` per line, so that lines of several processes do not interleave. Failed and short writes are ignored,
+    /// because logging must not stop the node.
     public static let writeToStandardError: @Sendable (String) -> Void = { line in
         var line = line
         line.withUTF8 { bytes in _ = unsafe Glibc.write(STDERR_FILENO, bytes.baseAddress, bytes.count) }

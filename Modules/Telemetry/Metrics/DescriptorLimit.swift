@@ -8,17 +8,17 @@
 public enum DescriptorLimit {
     private static let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
 
-    /// The soft limit, which holds.
+    /// The soft limit, which is the one enforced.
     public static var current: Int { Int(clamping: limits.rlim_cur) }
 
     /// Raises the soft limit to the hard one.
     ///
-    /// Shells and containers start processes with 1,024, so that old programs work that use select(2), and leave it to others to
-    /// take what they need (systemd.exec(5), LimitNOFILE).
+    /// Shells and containers start processes with a soft limit of 1,024 for the sake of old programs that use
+    /// select(2), and expect other programs to raise it (systemd.exec(5), LimitNOFILE).
     public static func raise() {
         var raised = limits
         raised.rlim_cur = raised.rlim_max
-        // Where the system refuses, the limit stays as it is, and `current` tells.
+        // If the system refuses, the limit is unchanged and `current` reports it.
         _ = unsafe setrlimit(resource, &raised)
     }
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// One metric as the outside knows it. All of them stand in `MetricCatalogue`; code refers to those constants.
+/// The definition of one exported metric. All of them are constants in `MetricCatalogue`.
 public struct Metric: Hashable, Sendable {
     public enum Kind: Hashable, Sendable {
         /// Only grows. Shards are summed.
         case counter
         /// Goes up and down. Shards, and the series folded into `other`, are summed.
         case gauge
-        /// As `gauge`, but of several the greatest counts: ages, lags in time, states.
+        /// Like `gauge`, but combined by taking the maximum. For ages, time lags and states.
         case greatestGauge
-        /// Durations, counted by the bucket whose upper bound they do not pass. Shards are summed.
+        /// Durations, each counted in the first bucket whose upper bound it does not exceed. Shards are summed.
         case histogram
     }
 
@@ -19,10 +19,10 @@ public struct Metric: Hashable, Sendable {
         case bytes
         /// Kept in nanoseconds, exported in seconds.
         case seconds
-        /// Kept in thousandths, exported as a decimal: numbers of others, which need not be whole.
+        /// Kept in thousandths, exported as a decimal. For values reported by clients, which may be fractional.
         case thousandths
 
-        /// How many of what is kept make one of what is exported.
+        /// The number of stored units per exported unit.
         var scale: Double {
             switch self {
             case .one, .bytes: 1
@@ -32,16 +32,16 @@ public struct Metric: Hashable, Sendable {
         }
     }
 
-    /// With prefix `myelin_`, the unit, and `_total` for counters, as Prometheus wants it.
+    /// Follows Prometheus conventions: the prefix `myelin_`, the unit, and `_total` for counters.
     public let name: String
     public let kind: Kind
     public let unit: Unit
     /// Names of the labels, in the order in which code gives their values.
     public let labels: [String]
     public let help: String
-    /// Combinations of label values kept apart; the rest is folded into one whose values are all `other`.
+    /// The most label combinations kept separately. The rest are folded into one series whose labels are all `other`.
     public let seriesCountMax: Int
-    /// Left out of an export that has no number for it, instead of being 0.
+    /// Whether the metric is omitted from an export when it has no value, instead of being reported as 0.
     let mayBeUnknown: Bool
 
     init(
@@ -57,12 +57,12 @@ public struct Metric: Hashable, Sendable {
         self.mayBeUnknown = mayBeUnknown
     }
 
-    // The name alone tells metrics apart; a test holds the catalogue to that.
+    // A metric is identified by its name alone; a test checks that the catalogue's names are unique.
     public static func == (left: Metric, right: Metric) -> Bool { left.name == right.name }
     public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 
-    /// Upper bounds of all histograms' buckets, in nanoseconds; one more without bound follows. From a request
-    /// served out of memory (tens of microseconds) over a disk's sync to a long poll, about three per decade.
+    /// The upper bounds of every histogram's buckets, in nanoseconds; an unbounded bucket follows. With about three per
+    /// decade, they span requests served from memory (tens of microseconds), disk syncs and long polls.
     public static let histogramBounds: [Int64] = [
         50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000, 10_000_000, 25_000_000, 50_000_000,
         100_000_000, 250_000_000, 500_000_000, 1_000_000_000, 2_500_000_000, 5_000_000_000, 10_000_000_000,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Every metric there is. `docs/operations/metrics.md` and the dashboards are checked against this table.
+/// All metrics. `docs/operations/metrics.md` and the dashboards are checked against this table.
 public enum MetricCatalogue {
     // Requests.
     public static let requests = Metric(
@@ -232,7 +232,7 @@ public enum MetricCatalogue {
         "myelin_move_slowdowns_total", .counter, .one,
         help: "Times that this broker slowed copying for moves down because clients waited longer than usual.")
 
-    // Groups.
+    // Transactions and groups.
     public static let transactionalIDs = Metric(
         "myelin_transactional_ids", .gauge, .one, ["state"], help: "Transactional ids, by state of their transaction.")
     public static let transactions = Metric(
@@ -294,7 +294,7 @@ public enum MetricCatalogue {
         "myelin_process_start_time_seconds", .greatestGauge, .seconds, mayBeUnknown: true,
         help: "When the process started, since 1970.")
 
-    // The same under the names that Prometheus' client libraries use, for rules and dashboards that are ready-made.
+    // The process metrics again under the standard Prometheus names, for ready-made rules and dashboards.
     static let commonResidentBytes = Metric(
         "process_resident_memory_bytes", .gauge, .bytes, mayBeUnknown: true,
         help: "As myelin_process_resident_memory_bytes.")
@@ -313,7 +313,7 @@ public enum MetricCatalogue {
         "myelin_build_info", .greatestGauge, .one, ["version", "commit", "disk"],
         help: "Always 1: what this node was built of, and the disk mechanism it runs on.")
 
-    /// In the order of the export and of the documentation.
+    /// All metrics, in the order of the export and the documentation.
     public static let all: [Metric] = [
         requests, requestDuration, receivedBytes, sentBytes, connections, acceptedConnections, rejectedConnections,
         cutConnections, delayedConnections, certificateTimeLeft, heldRequestBytes, rejectedFrames, logins,
@@ -342,6 +342,6 @@ public enum MetricCatalogue {
         buildInfo,
     ]
 
-    /// Those of the process, which every node has.
+    /// The process metrics, which every node exports.
     public static let process = all.filter { $0.name.contains("process_") }
 }

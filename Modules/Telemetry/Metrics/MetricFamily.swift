@@ -4,11 +4,11 @@
 public struct MetricFamily: Sendable {
     /// One combination of label values.
     public struct Series: Sendable {
-        /// As many as the metric has labels, in their order.
+        /// One value per label of the metric, in the same order.
         public let labelValues: [String]
-        /// In the unit that the metric's name says; of a histogram the sum.
+        /// The value in the unit that the metric's name states. For a histogram, the sum.
         public let value: Double
-        /// Of a histogram: upper bound and how many observations lie at or below it, ascending, the last bound infinite.
+        /// For a histogram, each upper bound with the count of observations at or below it. The last bound is infinite.
         public let buckets: [(upperBound: Double, cumulativeCount: UInt64)]
     }
 
@@ -18,7 +18,8 @@ public struct MetricFamily: Sendable {
 
     /// What `set` holds, sorted by name.
     ///
-    /// A metric without labels is there unless it is not known; one with labels as far as it has series.
+    /// A metric without labels is included unless its value is unknown. One with labels is included if it has any
+    /// series.
     public static func families(of set: MetricSet) -> [MetricFamily] {
         var sum = set
         sum.complete()

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A series of one `MetricSet`: valid for that set and its copies only.
+/// A handle to one series of a `MetricSet`, valid only for that set and its copies.
 public struct MetricCell: Hashable, Sendable {
     fileprivate let index: Int
 }
 
-/// The numbers of one shard: plain integers, no lock. A copy is a snapshot, and shares its memory until one side
-/// changes.
+/// The metric values of one shard, as plain integers without a lock. A copy is a copy-on-write snapshot.
 ///
-/// The hot path asks for a cell once (`cell(_:_:)`, a lookup) and adds to it (an array access) from then on.
+/// To avoid a lookup on each update, get a cell once with `cell(_:_:)` and update it by array access from then on.
 public struct MetricSet: Sendable {
     struct Series: Sendable {
         let metric: Metric
         let labelValues: [String]
-        /// Of counters and gauges; in histograms the sum, in nanoseconds.
+        /// The value of a counter or gauge. For a histogram, the sum in nanoseconds.
         var value: Int64 = 0
-        /// Per bucket, not cumulative; empty but in histograms.
+        /// A histogram's count per bucket, not cumulative; empty for other kinds.
         var bucketCounts: [UInt64] = []
     }
 
@@ -32,15 +31,14 @@ public struct MetricSet: Sendable {
 
     public init() {}
 
-    /// The series of `metric` with these label values, made when it is new.
+    /// The series of `metric` with these label values, created if necessary.
     ///
-    /// - Parameter labelValues: As many as the metric has labels, in their order. Beyond `seriesCountMax` combinations
-    ///   the cell is that of `other`.
+    /// - Parameter labelValues: One value per label, in the same order. Beyond `seriesCountMax` combinations, the
+    ///   `other` series is returned.
     public mutating func cell(_ metric: Metric, _ labelValues: String...) -> MetricCell {
         MetricCell(index: index(of: metric, labelValues))
     }
 
-    /// Counts `amount` more.
     public mutating func add(_ amount: Int64, to cell: MetricCell) { series[cell.index].value &+= amount }
 
     /// Sets a gauge, or a counter that is kept elsewhere.
@@ -54,7 +52,7 @@ public struct MetricSet: Sendable {
         series[cell.index].value &+= max(0, nanoseconds)
     }
 
-    /// Counts `amount` more in the series with these label values; of a folded greatest gauge the greatest stays.
+    /// Adds `amount` to the series with these label values. A `.greatestGauge` keeps the maximum instead.
     public mutating func add(_ amount: Int64, to metric: Metric, _ labelValues: String...) {
         combine(amount, with: metric, labelValues)
     }
@@ -73,7 +71,7 @@ public struct MetricSet: Sendable {
         series[index].value &+= sumNanoseconds
     }
 
-    /// Adds every number of `other` to this set; greatest gauges keep the greater one.
+    /// Adds every value of `other` to this set. A `.greatestGauge` keeps the maximum instead.
     public mutating func merge(_ other: MetricSet) {
         for addend in other.series {
             let index = index(of: addend.metric, addend.labelValues)
@@ -87,7 +85,7 @@ public struct MetricSet: Sendable {
         }
     }
 
-    /// Adds what only an export needs: how many series were folded, and zeros of which nothing was counted.
+    /// Adds what only an export needs: the counts of folded series, and zeros for metrics that were never updated.
     mutating func complete() {
         for metric in MetricCatalogue.all {
             if let count = foldedCountByName[metric.name] { add(count, to: MetricCatalogue.foldedSeries, metric.name) }

@@ -7,10 +7,10 @@
 /// What the system knows of this process, read from `/proc`.
 public enum ProcessNumbers {
     private static let nanosecondsPerTick = 1_000_000_000 / Int64(sysconf(Int32(_SC_CLK_TCK)))
-    /// Nanoseconds since 1970. Asked once: the clocks drift apart, and each change would pass for a restart.
+    /// Nanoseconds since 1970. Computed once, because the clocks drift apart and any change would look like a restart.
     private static let startTime = readStartTime()
 
-    /// Adds `MetricCatalogue.process`; what the system does not tell is left out.
+    /// Adds the metrics of `MetricCatalogue.process`, omitting any that the system does not report.
     public static func read(into set: inout MetricSet) {
         if let status = Status() {
             set.add(status.userTicks * nanosecondsPerTick, to: MetricCatalogue.processorTime, "user")
@@ -36,12 +36,13 @@ public enum ProcessNumbers {
         }
     }
 
-    /// What `/proc/self/stat` tells (proc(5)).
+    /// Fields of `/proc/self/stat` (proc(5)).
     private struct Status {
         let userTicks, systemTicks, startTicks, residentPageCount: Int64
 
         init?() {
-            // The command's name, in parentheses, may hold spaces: fields count from after it, the state being the third.
+            // The command name, in parentheses, may contain spaces. Count fields after it, starting with field 3
+            // (state).
             guard let text = file("/proc/self/stat"), let nameEnd = text.lastIndex(of: ")") else { return nil }
             let fields = text[nameEnd...].dropFirst(2).split(separator: " ").map { Int64($0) ?? 0 }
             guard fields.count > 21 else { return nil }
@@ -49,7 +50,7 @@ public enum ProcessNumbers {
         }
     }
 
-    /// By the clocks alone: a service of systemd does not see `/proc/stat`, which has the time of the boot.
+    /// Uses only clocks, because a sandboxed systemd service cannot read the boot time from `/proc/stat`.
     private static func readStartTime() -> Int64? {
         guard let status = Status() else { return nil }
         let age = nanoseconds(of: CLOCK_BOOTTIME) - status.startTicks * nanosecondsPerTick

@@ -8,8 +8,8 @@ public enum PrometheusText {
 
     /// The sum of `sets`, in the order of the catalogue, series sorted by their label values.
     ///
-    /// Every metric of the catalogue has its help and type; one without labels is there unless it is not known, one with labels
-    /// as far as it has series.
+    /// Every metric in the catalogue gets its help and type lines. A metric without labels also gets a value unless
+    /// that is unknown; one with labels gets a value for each of its series.
     public static func export(_ sets: [MetricSet]) -> String {
         var sum = MetricSet()
         for set in sets { sum.merge(set) }
@@ -59,7 +59,7 @@ public enum PrometheusText {
         return pairs.isEmpty ? "" : "{\(pairs.joined(separator: ","))}"
     }
 
-    /// Nanoseconds as a decimal fraction of seconds, thousandths as one of their whole, exactly; anything else as it is.
+    /// Formats nanoseconds as seconds and thousandths as units, as exact decimals. Other values are printed unchanged.
     private static func number(_ value: Int64, _ unit: Metric.Unit) -> String {
         let places: Int
         switch unit {
