@@ -3,14 +3,14 @@
 internal import ClusterSecurity
 internal import FoundationEssentials
 
-/// A token as it came (RFC 7519 in the compact form of RFC 7515): nothing of it is verified.
+/// A parsed but unverified JWT (RFC 7519, in the compact form of RFC 7515).
 ///
-/// Read without jwt-kit, whose header type traps on a number that no integer holds: anybody may send one.
+/// It is parsed without jwt-kit, whose header type traps on a number too large for an integer. Any client can send one.
 struct SignedToken {
     private struct Header: Decodable {
         let alg: String
         let kid: String?
-        /// Extensions that must be understood. There are none that we do.
+        /// Critical extensions. None is supported, so a token that lists any is rejected.
         let crit: [String]?
     }
 
@@ -39,7 +39,7 @@ struct SignedToken {
     }
 }
 
-/// What a token says of one thing, as far as its kind matters here.
+/// The value of one claim. Only the JSON types that the checks need are distinguished.
 enum Claim: Decodable {
     case text(String)
     case texts([String])
@@ -61,7 +61,7 @@ enum Claim: Decodable {
 
     var text: String? { if case .text(let text) = self { text } else { nil } }
 
-    /// One text counts as a list of one.
+    /// A single string counts as a list of one.
     var texts: [String] {
         switch self {
         case .text(let text): [text]
@@ -70,7 +70,7 @@ enum Claim: Decodable {
         }
     }
 
-    /// Seconds since 1970 as milliseconds.
+    /// Converts a claim in seconds since 1970 to milliseconds.
     var milliseconds: Int64? {
         if case .number(let seconds) = self { Int64(exactly: (seconds * 1_000).rounded()) } else { nil }
     }

@@ -5,7 +5,7 @@ public import Primitives
 
 /// Checks signed tokens against the keys that an identity provider publishes.
 public actor TokenChecker {
-    /// Gives the key set as it is now (RFC 7517).
+    /// Fetches the current JSON Web Key Set (RFC 7517).
     public typealias KeySource = @Sendable () async throws -> [UInt8]
 
     private let rules: TokenRules
@@ -16,12 +16,13 @@ public actor TokenChecker {
     private var readAt: Timestamp?
     private var reading: Task<Void, Never>?
 
-    /// An unknown key may be a new one, but anybody can name one: the set is read again for that no more often than this.
+    /// The minimum interval between key reloads triggered by an unknown key id. The key may be new, but any client can
+    /// name one.
     private static let earlyReadMilliseconds: Int64 = 5_000
 
     /// - Parameters:
-    ///   - refreshMilliseconds: Age from which the keys are read again before a token is checked.
-    ///   - report: Gets what went wrong when the keys were read; the ones known before stay in use.
+    ///   - refreshMilliseconds: Keys older than this are reloaded before a token is checked.
+    ///   - report: Receives any error from reading the keys. The previous keys stay in use.
     public init(
         _ rules: TokenRules, refreshMilliseconds: Int64, keys source: @escaping KeySource,
         report: @escaping @Sendable (_ fault: any Error) -> Void
@@ -32,7 +33,7 @@ public actor TokenChecker {
         self.report = report
     }
 
-    /// - Returns: Whose token it is.
+    /// - Returns: The user that the token authenticates.
     public func check(_ text: String, at now: Timestamp) async throws(SaslRefusal) -> TokenUser {
         let token = try SignedToken(text)
         await readKeys(ifOlderThan: refreshMilliseconds, at: now)
@@ -45,7 +46,8 @@ public actor TokenChecker {
         return try rules.user(in: token.claims, at: now)
     }
 
-    /// Returns when the keys are as new as wanted, or could not be had; tokens that come meanwhile wait for the same read.
+    /// Reloads the keys if they are too old. Returns when that has succeeded or failed; concurrent checks share one
+    /// read.
     private func readKeys(ifOlderThan milliseconds: Int64, at now: Timestamp) async {
         if let reading { return await reading.value }
         if let readAt, now < readAt.advanced(byMilliseconds: milliseconds) { return }

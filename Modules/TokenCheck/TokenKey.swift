@@ -3,13 +3,13 @@
 internal import FoundationEssentials
 internal import JWTKit
 
-/// A public key that signs tokens.
+/// A public key that verifies tokens.
 struct TokenKey: Sendable {
     let id: String?
-    /// Given by the key, never by a token: so none can have itself checked by another one, or by none.
+    /// The algorithm comes from the key, never from the token, so that a token cannot choose a weaker one or `none`.
     private let algorithm: any JWTAlgorithm
 
-    /// The keys of a set (RFC 7517). Those that sign nothing, or in a way that we do not know, are left out.
+    /// Parses a key set (RFC 7517), skipping keys that are not for signing or use an unsupported algorithm.
     static func all(in set: [UInt8]) async throws -> [TokenKey] {
         var keys: [TokenKey] = []
         for entry in try JSONDecoder().decode(KeySet.self, from: Data(set)).keys.prefix(countMax) {
@@ -24,10 +24,10 @@ struct TokenKey: Sendable {
         return keys
     }
 
-    /// Providers publish two or three.
+    /// A generous bound: providers usually publish two or three keys.
     private static let countMax = 64
 
-    /// Whether this may be the key of a token, by what that says of itself.
+    /// Whether the token's key id allows this key. A missing id on either side matches.
     func isNamed(by token: SignedToken) -> Bool { token.keyID == nil || id == nil || token.keyID == id }
 
     func signed(_ token: SignedToken) -> Bool {
@@ -37,7 +37,7 @@ struct TokenKey: Sendable {
 }
 
 private struct KeySet: Decodable {
-    /// One entry, read by itself: an unknown kind of key must not cost the others.
+    /// Each entry is decoded separately, so that one key of an unknown type does not invalidate the others.
     struct Entry: Decodable {
         let key: JWK?
 
@@ -53,7 +53,7 @@ private struct KeySet: Decodable {
 }
 
 extension JWK {
-    /// Of a key that names none.
+    /// The default algorithm for a key that names none.
     fileprivate var usualAlgorithm: Algorithm? {
         switch (keyType, curve?.rawValue) {
         case (.rsa, _): .rs256

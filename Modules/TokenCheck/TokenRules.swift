@@ -3,11 +3,11 @@
 internal import ClusterSecurity
 public import Primitives
 
-/// What a token must say besides being signed by a known key.
+/// The claims that a token must satisfy, in addition to being signed by a known key.
 public struct TokenRules: Hashable, Sendable {
-    /// nil: any.
+    /// The required issuer; nil accepts any.
     public var issuer: String?
-    /// One of them must be the token's; empty: any.
+    /// The token must name one of these audiences; empty accepts any.
     public var audiences: [String]
     /// The claim that names the user.
     public var userClaim: String
@@ -22,7 +22,7 @@ public struct TokenRules: Hashable, Sendable {
         self.clockSkewSeconds = clockSkewSeconds
     }
 
-    /// Whose token it is, if it holds now.
+    /// Validates the claims at `now` and returns the token's user.
     func user(in claims: [String: Claim], at now: Timestamp) throws(SaslRefusal) -> TokenUser {
         let skew = Int64(clockSkewSeconds) * 1_000
         guard let expiry = claims["exp"]?.milliseconds else { throw .invalidToken }
@@ -41,7 +41,7 @@ public struct TokenRules: Hashable, Sendable {
     }
 }
 
-/// Whom a token proves, and for how long.
+/// The user that a token authenticates, and when the token expires.
 public struct TokenUser: Hashable, Sendable {
     public let name: String
     public let expiresAt: Timestamp
