@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// 128 random bits that name one start of a process: a broker that comes back has another one.
+/// 128 random bits that identify one start of a process. A restarted broker has a new id.
 public struct IncarnationID: Hashable, Sendable, Codable, CustomStringConvertible {
     public let high: UInt64
     public let low: UInt64

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Why a text cannot be a topic's name.
+/// Why a string is not a valid topic name.
 public enum TopicNameProblem: Error, Hashable, Sendable, Codable, CustomStringConvertible {
     case empty
-    /// `.` or `..`, which are folders of their own.
+    /// The name is `.` or `..`, which have a special meaning as folder names.
     case dots
     case tooLong(byteCount: Int)
-    /// Something other than ASCII letters, digits, `.`, `_` and `-`.
+    /// The name has a character other than ASCII letters, digits, `.`, `_` and `-`.
     case illegalCharacter(String)
     /// `__cluster_metadata` is the controller's own log.
     case reserved
@@ -24,9 +24,9 @@ public enum TopicNameProblem: Error, Hashable, Sendable, Codable, CustomStringCo
     }
 }
 
-/// Rules of topic names. They are also folder names, hence the rules.
+/// The rules for topic names, which are also used as folder names.
 public enum TopicName {
-    /// With `-` and five digits of a partition index it still is a file name of at most 255 bytes.
+    /// Leaves room for `-` and a five-digit partition index in a file name of at most 255 bytes.
     public static let byteCountMax = 249
     /// The controller's own log.
     public static let clusterMetadata = "__cluster_metadata"
@@ -40,9 +40,9 @@ public enum TopicName {
         return name.first { !isLegal($0) }.map { .illegalCharacter(String($0)) }
     }
 
-    /// The name as metric names see it, with `_` for `.`: two topics may not be alike in this.
+    /// The name with `.` replaced by `_`, as in metric names. No two topics may have the same result.
     ///
-    /// - Returns: nil for a name with neither, which collides with none but itself.
+    /// - Returns: nil if the name has neither character, because it then cannot collide with another.
     package static func collisionKey(of name: String) -> String? {
         guard name.utf8.contains(where: { $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "_") }) else { return nil }
         return String(name.map { $0 == "." ? "_" : $0 })
