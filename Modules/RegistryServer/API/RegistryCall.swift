@@ -83,10 +83,12 @@ struct RegistryCall: Sendable {
         return .json(.array(try items.dropFirst(try number("offset")).prefix(limit == 0 ? .max : limit).map(write)))
     }
 
-    /// Whether `subjectPrefix` asks for a subject. `:*:` stands for every context, and is what a list of all begins with.
-    func prefixFilter() -> (SubjectName) -> Bool {
+    /// Whether `subjectPrefix` asks for a subject. The prefix `:*:` stands for every context.
+    ///
+    /// - Parameter spansContexts: Whether a request that names neither a prefix nor a context is about every context.
+    func prefixFilter(spansContexts: Bool) -> (SubjectName) -> Bool {
         let everywhere = ":*:"
-        let prefix = self["subjectPrefix"] ?? (pathContext == nil ? everywhere : "")
+        let prefix = self["subjectPrefix"] ?? (spansContexts && pathContext == nil ? everywhere : "")
         let isEverywhere = prefix.hasPrefix(everywhere)
         let start = SubjectName(isEverywhere ? String(prefix.dropFirst(everywhere.count)) : prefix, in: context)
         let (context, name) = (start.context, start.name)
@@ -94,7 +96,10 @@ struct RegistryCall: Sendable {
     }
 
     /// Whether `deleted` and `deletedOnly` ask for something that is or is not soft-deleted.
-    func lists(deleted isDeleted: Bool) -> Bool { flag("deletedOnly") ? isDeleted : flag("deleted") || !isDeleted }
+    func lists(deleted isDeleted: Bool) -> Bool { listsDeletedOnly ? isDeleted : flag("deleted") || !isDeleted }
+
+    /// Confluent's Python client sends `deleted_only`.
+    var listsDeletedOnly: Bool { flag("deletedOnly") || flag("deleted_only") }
 
     // MARK: The body
 
@@ -117,7 +122,9 @@ struct RegistryCall: Sendable {
         do { request = try Registration(json, under: subject) } catch {
             throw error.path.hasPrefix("/ruleSet") ? .invalidRuleSet(error) : .invalidSchema(error)
         }
-        request.normalizes = flag("normalize")
+        (request.normalizes, request.isForced) = (flag("normalize"), flag("force"))
+        // Forcing a schema does what the level NONE would, and so takes the right to set that level.
+        if request.isForced { try access.require(.alterConfigs, subject) }
         try access.requireReferences(of: request, in: image)
         return request
     }

@@ -29,7 +29,8 @@ extension Route {
         },
         Route("GET /schemas/guids/{guid}", "GetSchema") { call in
             let (versions, image) = try await call.versionsWithGUID(mayLag: true)
-            return .json(try call.json(of: versions[0], in: image))
+            guard let version = versions.first else { throw RegistryRefusal.schemaNotFound(call.parameters["{guid}"]) }
+            return .json(try call.json(of: version, in: image))
         },
         Route("GET /schemas/guids/{guid}/ids", "GetSchema") { call in
             let versions = try await call.versionsWithGUID(mayLag: false).versions
@@ -43,13 +44,23 @@ extension Route {
     private static func listSchemas(_ call: RegistryCall) async throws -> Reply {
         let image = try await call.image()
         let ruleType = call["ruleType"].flatMap { $0.isEmpty ? nil : $0 }
-        let subjects = image.subjects.filter(call.prefixFilter()).filter { call.access.allows(.describe, $0) }
+        let isAsked = call.prefixFilter(spansContexts: false)
+        // With `aliases`, a subject is listed too when one of its aliases has the prefix.
+        let aliases = Dictionary(
+            grouping: call.flag("aliases") ? image.aliases.filter(isAsked).sorted() : [], by: image.resolvingAlias)
+        let subjects = image.subjects.filter {
+            (isAsked($0) || aliases[$0] != nil) && call.access.allows(.describe, $0)
+        }
         let versions = subjects.sorted().lazy.flatMap { subject in
             image.versions(of: subject, includingDeleted: call.flag("deleted"))
                 .suffix(call.flag("latestOnly") ? 1 : .max)
                 .filter { ruleType == nil || $0.definition.ruleSet.rules.contains { $0.type == ruleType } }
         }
-        return try call.page(versions) { $0.json }
+        return try call.page(versions) { version in
+            let names = aliases[version.subject, default: []].filter { call.access.allows(.describe, $0) }
+            return version.json.adding(
+                JSONValue(omittingEmpty: ["aliases": .array(names.map { .string($0.rawValue) })]))
+        }
     }
 }
 
@@ -95,16 +106,15 @@ extension RegistryCall {
         return readable
     }
 
-    /// Those that the client may read; never empty.
+    /// Those that the client may read; empty only for a guid that is not in use.
     fileprivate func versionsWithGUID(mayLag: Bool) async throws -> (versions: [SchemaVersion], image: RegistryImage) {
         let text = parameters["{guid}"] ?? ""
         guard let guid = SchemaGUID(text) else { throw RegistryRefusal.schemaNotFound(text) }
         let known = service.log.image.flatMap { mayLag && !$0.versions(withGUID: guid).isEmpty ? $0 : nil }
         let image = if let known { known } else { try await self.image() }
         let versions = image.versions(withGUID: guid)
-        guard !versions.isEmpty else { throw RegistryRefusal.schemaNotFound(text) }
         let readable = versions.filter { access.mayRead($0, in: image) }
-        guard !readable.isEmpty else {
+        guard versions.isEmpty || !readable.isEmpty else {
             throw RegistryRefusal.denied(
                 "\(access.client.principal) may not describe any subject that has the schema \(guid).")
         }

@@ -8,7 +8,7 @@ extension Route {
     static let subjects = [
         Route("GET /subjects", "ListSubjects") { call in
             let image = try await call.image()
-            let subjects = image.subjects.filter(call.prefixFilter()).filter { subject in
+            let subjects = image.subjects.filter(call.prefixFilter(spansContexts: true)).filter { subject in
                 call.lists(deleted: image.version(VersionKey(subject, SchemaVersion.latest)) == nil)
                     && call.access.allows(.describe, subject)
             }
@@ -27,7 +27,7 @@ extension Route {
             let subject = try call.subject(for: .describe, in: image)
             let negates = call.flag("deletedAsNegative")
             let all = image.versions(
-                of: subject, includingDeleted: call.flag("deleted") || call.flag("deletedOnly") || negates)
+                of: subject, includingDeleted: call.flag("deleted") || call.listsDeletedOnly || negates)
             guard !all.isEmpty else { throw RegistryRefusal.subjectNotFound(subject) }
             return try call.page(all.filter { negates || call.lists(deleted: $0.isDeleted) }) {
                 JSONValue(negates && $0.isDeleted ? -$0.number : $0.number)

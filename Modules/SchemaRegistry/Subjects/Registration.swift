@@ -15,6 +15,8 @@ public struct Registration: Sendable {
     /// The number that the new version must get. `SchemaVersion.latest`: only the latest version counts as equal.
     public var version: Int32?
     public var normalizes = false
+    /// Registers the schema even if it is not compatible.
+    public var isForced = false
 
     public init(_ definition: SchemaDefinition, under subject: SubjectName) {
         self.subject = subject
@@ -22,6 +24,8 @@ public struct Registration: Sendable {
         hasMetadata = definition.metadata != SchemaMetadata()
         hasRuleSet = definition.ruleSet != RuleSet()
     }
+
+    var hasText: Bool { !definition.text.allSatisfy(\.isWhitespace) }
 
     /// Reads the body of a request of the REST API.
     public init(_ json: JSONValue, under subject: SubjectName) throws(SchemaError) {

@@ -9,7 +9,8 @@ extension RegistryImage {
     public func delete(_ key: VersionKey, permanently: Bool) throws(RegistryRefusal) -> RegistryChange<Int32> {
         let all = versions(of: key.subject, includingDeleted: true)
         guard !all.isEmpty else { throw .subjectNotFound(key.subject) }
-        guard let version = (permanently ? nil : version(key)) ?? version(key, includingDeleted: true) else {
+        // `latest` means the version that a read shows, so a permanent delete never hits one that it did not name.
+        guard let version = version(key, includingDeleted: key.number != SchemaVersion.latest) else {
             throw .versionNotFound(key.number)
         }
         guard permanently || !version.isDeleted else { throw .softDeleted(version.key) }

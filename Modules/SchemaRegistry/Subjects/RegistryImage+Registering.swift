@@ -24,7 +24,8 @@ extension RegistryImage {
         var candidate = try candidate(request, isNew: mode != .import)
         if mode != .import {
             candidate.definition = inheriting(candidate.definition, for: request, as: key.number)
-            let reasons = try reasons(against: candidate, after: versions(of: subject), in: subject)
+            let earlier = request.isForced ? [] : versions(of: subject)
+            let reasons = try reasons(against: candidate, after: earlier, in: subject)
             guard reasons.isEmpty else { throw .incompatible(subject, reasons) }
         }
         let version = SchemaVersion(key, id: try id(for: candidate.definition, request), candidate.definition)
@@ -38,6 +39,7 @@ extension RegistryImage {
     public func lookUp(_ request: Registration, includingDeleted: Bool = false) throws(RegistryRefusal)
         -> SchemaVersion?
     {
+        guard request.hasText else { return nil }
         let sent = try candidate(request, isNew: false).definition
         let versions = versions(of: request.subject, includingDeleted: includingDeleted)
         let inherited = inheriting(sent, for: request, as: nil)
@@ -50,6 +52,7 @@ extension RegistryImage {
     public func reasons(against request: Registration, after earlier: [SchemaVersion]) throws(RegistryRefusal)
         -> [String]
     {
+        guard request.hasText else { throw .invalidSchema("Empty schema") }
         var candidate = try candidate(request, isNew: true)
         candidate.definition = inheriting(candidate.definition, for: request, as: nil)
         return try reasons(against: candidate, after: earlier, in: request.subject)
@@ -73,7 +76,7 @@ extension RegistryImage {
         guard definition.text.utf8.count <= SchemaLimits().byteCountMax else {
             throw .tooLarge("it has \(definition.text.utf8.count) bytes; allowed are \(SchemaLimits().byteCountMax).")
         }
-        if definition.text.allSatisfy(\.isWhitespace) {
+        if !request.hasText {
             guard let latest = latest(of: request.subject)?.definition else { throw .invalidSchema("Empty schema") }
             (definition.format, definition.text, definition.references) = (
                 latest.format, latest.text, latest.references

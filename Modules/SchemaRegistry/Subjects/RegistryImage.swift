@@ -149,6 +149,9 @@ public struct RegistryImage: Sendable {
         return scopes.contains(.readOnlyOverride) ? .readOnlyOverride : scopes.first ?? .readWrite
     }
 
+    /// The subjects that stand for another one, in no order.
+    public var aliases: [SubjectName] { configs.keys.filter { resolvingAlias($0) != $0 } }
+
     /// The subject that an alias stands for; any other subject stands for itself.
     public func resolvingAlias(_ subject: SubjectName) -> SubjectName {
         guard let alias = configs[subject]?.alias, !alias.isEmpty else { return subject }

@@ -52,6 +52,7 @@ public final class SchemaVersion: Sendable {
         guard let subject = try fields.text("subject"), let number: Int32 = try fields.integer("version"),
             let id: Int32 = try fields.integer("id")
         else { throw SchemaError("A version needs a subject, a version and an id.") }
+        guard number > 0, id >= 0 else { throw SchemaError("Versions count from 1, and an id is not negative.") }
         self.init(
             VersionKey(SubjectName(subject), number), id: SchemaID(id), try SchemaDefinition(json),
             isDeleted: try fields.boolean("deleted") ?? false,
