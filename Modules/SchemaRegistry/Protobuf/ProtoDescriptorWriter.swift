@@ -106,7 +106,8 @@ struct ProtoDescriptorWriter {
             type = isEnum ? "enum" : field.body == nil ? "message" : "group"
         }
         members.append(.init(name: "type", value: .word("TYPE_\(type.uppercased())")))
-        members.append(text("json_name", field.jsonName))
+        // A name that the file does not state is left out, so that the descriptor is read back as the same text.
+        if field.options["json_name"] != nil { members.append(text("json_name", field.jsonName)) }
         switch field.options["default"] {
         case .string(let bytes)?:
             let quoted =

@@ -31,7 +31,8 @@ public struct SchemaSource: Hashable, Sendable {
     public var isNew: Bool
 
     public init(_ text: String, references: [String: String] = [:], isNew: Bool = true) {
-        self.text = text
+        // Editors on Windows begin a file with a byte order mark, which is no part of the schema.
+        self.text = text.unicodeScalars.first == "\u{feff}" ? String(text.unicodeScalars.dropFirst()) : text
         self.references = references
         self.isNew = isNew
     }
