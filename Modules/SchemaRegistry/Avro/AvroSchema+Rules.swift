@@ -89,11 +89,11 @@ private struct AvroRuleReader {
                     continue
                 }
                 primitives.append(
-                    .init(declaration: declaration, typeName: primitive.rawValue.uppercased(), value: value))
+                    try input.field(declaration, typeName: primitive.rawValue.uppercased(), value: value))
             }
         }
         if !nulls.isEmpty { record.defaultValue = { [nulls] in nulls.contains($0) ? .null : nil } }
-        return try input.finish(record, fields: primitives)
+        return input.finish(record, fields: primitives)
     }
 
     /// The type of the next value: for a union, the branch that the bytes choose.

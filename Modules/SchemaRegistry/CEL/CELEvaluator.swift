@@ -52,7 +52,8 @@ struct CELEvaluator {
         return result
     }
 
-    private func variable(_ name: String) throws(CELFault) -> CELValue {
+    private mutating func variable(_ name: String) throws(CELFault) -> CELValue {
+        try budget.spend(name.utf8.count / 16)
         if let variable = variables.last(where: { $0.name == name }) { return try variable.value.known() }
         // Clients know more names, such as the constants of Protobuf enums.
         guard Self.typeNames.contains(name) else { throw .undecided }

@@ -37,13 +37,18 @@ struct CELExpression: Sendable {
 
     let operation: Operation
     let operands: [CELExpression]
-    /// The levels of the tree, which bound the stack that an evaluation needs.
+    /// The levels of the tree, which bound the stack that an evaluation needs. A macro adds the depth of its
+    /// expressions to that of its list, because it can nest the list's elements that much deeper.
     let depth: Int
 
     init(_ operation: Operation, _ operands: [CELExpression] = []) {
         self.operation = operation
         self.operands = operands
-        depth = 1 + operands.reduce(0) { max($0, $1.depth) }
+        if case .comprehension = operation {
+            depth = 1 + operands[0].depth + operands.dropFirst().reduce(0) { max($0, $1.depth) }
+        } else {
+            depth = 1 + operands.reduce(0) { max($0, $1.depth) }
+        }
     }
 
     /// - Parameter range: The part of `text` to parse. An error names its line and column within all of `text`.

@@ -2,17 +2,14 @@
 
 /// The regular expression of a call of `matches`.
 struct CELPattern: Sendable {
-    /// In RE2 and in Java, `\s` means ASCII white space only.
-    private static let space = CharacterClass(ranges: ["\t"..."\r", " "..." "])
-
     private let anywhere: TextPattern
     private let whole: TextPattern
 
     /// - Throws: `undecided` for a pattern that `TextPattern` cannot match the way RE2 and Java do.
     init(_ text: String, budget: inout CELBudget) throws(CELFault) {
         try budget.spend(100 + 10 * text.utf8.count)
-        guard !Self.hasForeignClass(text), let anywhere = try? TextPattern(text, space: Self.space),
-            let whole = try? TextPattern("^(?:\(text))$", space: Self.space), anywhere.stepCount > 0,
+        guard !Self.hasForeignSyntax(text), let anywhere = try? TextPattern(text, dialect: .re2),
+            let whole = try? TextPattern("^(?:\(text))$", dialect: .re2), anywhere.stepCount > 0,
             whole.stepCount > 0
         else {
             // The compiler may have worked up to its limit before it gave up.
@@ -31,13 +28,13 @@ struct CELPattern: Sendable {
         return result
     }
 
-    /// Whether a class uses syntax that means something else in ECMA 262: `[[:alpha:]]`, `[a-z&&[^x]]` or `[]a]`.
-    private static func hasForeignClass(_ text: String) -> Bool {
+    /// Whether the text has syntax that ECMA 262 reads differently: `[[:alpha:]]`, `[a-z&&[^x]]`, `[]a]` or `\012`.
+    private static func hasForeignSyntax(_ text: String) -> Bool {
         var rest = Array(text.unicodeScalars)[...]
         var isInClass = false
         while let character = rest.popFirst() {
             switch character {
-            case "\\": rest = rest.dropFirst()
+            case "\\": if rest.popFirst() == "0" { return true }
             case "[":
                 if isInClass || rest.first == "]" || rest.starts(with: ["^", "]"]) { return true }
                 isInClass = true

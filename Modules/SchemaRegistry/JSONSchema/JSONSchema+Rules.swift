@@ -72,7 +72,7 @@ private struct JSONRuleReader {
             }
             var field = RuleInput.Declaration(
                 name: member.name, fullName: "\(path).\(member.name)", inlineTags: tags(of: declared))
-            try input.budget.spend(field.fullName.utf8.count / 16 + field.inlineTags.count)
+            try input.budget.spend(field.cost)
             if try input.hides(field) {
                 record.set(.unknown, for: .string(member.name))
                 continue
@@ -82,9 +82,9 @@ private struct JSONRuleReader {
             record.set(value, for: .string(member.name))
             guard input.needsFields, let typeName = typeName(of: member.value, inner) else { continue }
             field.inlineTags = tags(of: declared.filter(\.applies))
-            primitives.append(.init(declaration: field, typeName: typeName, value: value))
+            primitives.append(try input.field(field, typeName: typeName, value: value))
         }
-        return try input.finish(record, fields: primitives)
+        return input.finish(record, fields: primitives)
     }
 
     /// Follows references and combinations down to the schemas that speak of one type.

@@ -28,11 +28,22 @@ struct TextPattern: Sendable {
         case match
     }
 
-    /// - Parameter space: The characters that `\s` stands for.
-    init(_ text: String, space: CharacterClass = .space) throws(SchemaError) {
+    /// The classes on which the dialects of regular expressions disagree.
+    struct Dialect: Sendable {
+        /// What `\s` takes.
+        let space: CharacterClass
+        /// What `.` leaves out.
+        let lineEnd: CharacterClass
+
+        static let ecma = Dialect(space: .space, lineEnd: .lineEnd)
+        static let re2 = Dialect(
+            space: CharacterClass(ranges: ["\t"..."\r", " "..." "]), lineEnd: CharacterClass(ranges: ["\n"..."\n"]))
+    }
+
+    init(_ text: String, dialect: Dialect = .ecma) throws(SchemaError) {
         self.text = text
         do throws(PatternFault) {
-            var parser = TextPatternParser(text, space: space)
+            var parser = TextPatternParser(text, dialect: dialect)
             var compiler = TextPatternCompiler()
             try compiler.compile(try parser.parse(), isBackwards: false)
             programs = compiler.programs

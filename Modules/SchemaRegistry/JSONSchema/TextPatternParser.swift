@@ -6,12 +6,12 @@ struct TextPatternParser {
     private static let depthMax = 100
 
     private let text: [Unicode.Scalar]
-    private let space: CharacterClass
+    private let dialect: TextPattern.Dialect
     private var position = 0
     private var depth = 0
 
-    init(_ text: String, space: CharacterClass) {
-        self.space = space
+    init(_ text: String, dialect: TextPattern.Dialect) {
+        self.dialect = dialect
         self.text = Array(text.unicodeScalars)
     }
 
@@ -48,7 +48,7 @@ struct TextPatternParser {
         case "\\": return try readEscape()
         case "^": return .start
         case "$": return .end
-        case ".": return .character(CharacterClass(ranges: CharacterClass.lineEnd.ranges, isNegated: true))
+        case ".": return .character(CharacterClass(ranges: dialect.lineEnd.ranges, isNegated: true))
         case "*", "+", "?": throw .invalid("nothing stands before '\(character)'")
         default:
             position -= 1
@@ -165,8 +165,8 @@ struct TextPatternParser {
         case "D": return .character(CharacterClass(ranges: CharacterClass.digit.complement))
         case "w": return .character(.word)
         case "W": return .character(CharacterClass(ranges: CharacterClass.word.complement))
-        case "s": return .character(space)
-        case "S": return .character(CharacterClass(ranges: space.complement))
+        case "s": return .character(dialect.space)
+        case "S": return .character(CharacterClass(ranges: dialect.space.complement))
         case "b": return .wordBoundary(true)
         case "B": return .wordBoundary(false)
         case "p": return .character(try readCategory(isNegated: false))

@@ -43,14 +43,13 @@ private struct ProtoRuleReader: Sendable {
             // Clients skip an unset field only where it can be told from one that has its default.
             guard input.needsFields, value != nil || field.presence == .implicit, let typeName = typeName(of: field)
             else { continue }
-            try input.budget.spend(1)
             var primitive = value ?? defaultValue(of: field, in: message)
             if case .uint(let bits) = primitive, !input.options.convertsValues {
                 primitive = .int(typeName == "INT" ? Int64(Int32(truncatingIfNeeded: bits)) : Int64(bitPattern: bits))
             }
-            primitives.append(.init(declaration: declaration, typeName: typeName, value: primitive))
+            primitives.append(try input.field(declaration, typeName: typeName, value: primitive))
         }
-        return try input.finish(map, fields: primitives)
+        return input.finish(map, fields: primitives)
     }
 
     private func value(

@@ -93,7 +93,8 @@ struct Condition: Sendable {
             switch fault {
             case .failed(let reason): reason
             case .budgetExhausted: "checking the rules takes more steps than the broker allows"
-            case .undecided, nil: (rule.expression ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            case .undecided, nil:
+                (rule.expression ?? "").prefix(1_000).split(whereSeparator: \.isWhitespace).joined(separator: " ")
             }
         return "\(subject) breaks the rule '\(rule.name)' (\(reason.prefix(200))\(reason.count > 200 ? "…" : ""))."
     }

@@ -16,6 +16,8 @@ struct RuleInput {
         var name: String
         var fullName: String
         var inlineTags: [String]
+
+        var cost: Int { 1 + fullName.utf8.count / 16 + inlineTags.count }
     }
 
     /// A field with a primitive value: the only kind that `CEL_FIELD` conditions judge.
@@ -40,16 +42,21 @@ struct RuleInput {
     mutating func hides(_ field: @autoclosure () -> Declaration) throws(CELFault) -> Bool {
         guard !options.hiddenTags.isEmpty else { return false }
         let field = field()
-        try budget.spend(field.fullName.utf8.count / 16 + field.inlineTags.count)
+        try budget.spend(field.cost)
         let tags = try metadataTags.tags(of: field.fullName, budget: &budget).union(field.inlineTags)
         return !tags.isDisjoint(with: options.hiddenTags)
     }
 
+    /// Makes a field, and pays for the name and the tags that the reader has built.
+    mutating func field(_ declaration: Declaration, typeName: String, value: CELValue) throws(CELFault) -> Field {
+        try budget.spend(declaration.cost)
+        return Field(declaration: declaration, typeName: typeName, value: value)
+    }
+
     /// Completes one record, which may be nested in another, and returns it as a value.
-    mutating func finish(_ record: CELMap, fields: [Field]) throws(CELFault) -> CELValue {
+    mutating func finish(_ record: CELMap, fields: [Field]) -> CELValue {
         let message = CELValue.map(record)
         for var field in fields {
-            try budget.spend(field.declaration.fullName.utf8.count / 16)
             field.message = message
             self.fields.append(field)
         }

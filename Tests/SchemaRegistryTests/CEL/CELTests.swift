@@ -84,7 +84,7 @@ struct CELTests {
         let explosions = [
             "['ab']" + String(repeating: ".map(s, s + s)", count: 60),
             "[[1]]" + String(repeating: ".map(l, l + l)", count: 60),
-            "[1]" + String(repeating: ".map(l, [l, l])", count: 60) + ".all(l, l == l)",
+            "[1]" + String(repeating: ".map(l, [l, l])", count: 40) + ".all(l, l == l)",
             String(repeating: "[1, 2].all(x, ", count: 40) + "true" + String(repeating: ")", count: 40),
         ]
         for expression in explosions {
@@ -98,6 +98,8 @@ struct CELTests {
             let expression = String(repeating: part, count: part == " " ? 100_000 : 2_000) + end
             #expect(throws: SchemaError.self) { try sample.violations(.condition(expression)) }
         }
+        let nested = "[1]" + String(repeating: ".map(x, [[[[[[[[x]]]]]]]])", count: 100)
+        #expect(throws: SchemaError.self) { try sample.violations(.condition(nested)) }
         #expect(try sample.outcome(of: String(repeating: "false || ", count: 2_000) + "true") == .holds)
     }
 
