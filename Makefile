@@ -1,6 +1,6 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run cluster test check check-sanitizers torture bench docs package clean help
+.PHONY: run cluster test check check-sanitizers torture oracles bench docs package clean help
 .DEFAULT_GOAL := help
 
 help: ## What can be made
@@ -32,6 +32,10 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@infra/ci/install-dependencies test
 	@swift build -q -c release
 	@Tests/Torture/run $(ARGS)
+
+oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")
+	@infra/ci/install-dependencies test
+	@.build/python/bin/python Tests/Torture/schemas/run $(ARGS)
 
 bench: ## Figures beside a bare C baseline of the same run
 	@infra/ci/install-dependencies bench

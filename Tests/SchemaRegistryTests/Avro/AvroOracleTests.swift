@@ -24,12 +24,15 @@ func avroOracle() throws {
     for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
         let old = try AvroSchema(SchemaSource(answer.old))
+        let stored = try AvroSchema(SchemaSource(old.canonicalText))
         let reasons = try AvroSchema(SchemaSource(answer.new)).incompatibilities(readingDataOf: old)
         #expect(reasons.isEmpty == answer.compatible, "\(answer.old) then \(answer.new): \(reasons)")
         for value in answer.values {
             let bytes = try old.encode(JSONValue(parsing: value.text))
             #expect(bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() == value.bytes)
-            #expect(try old.encode(old.decode(bytes)) == bytes)
+            #expect(try stored.encode(old.decode(bytes)) == bytes)
+            #expect(throws: SchemaError.self) { try old.decode(bytes + [0]) }
+            if !bytes.isEmpty { #expect(throws: SchemaError.self) { try old.decode(bytes.dropLast()) } }
         }
     }
 }

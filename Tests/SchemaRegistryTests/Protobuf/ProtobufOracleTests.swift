@@ -4,7 +4,7 @@ import Foundation
 import SchemaRegistry
 import Testing
 
-/// Generated files that protobuf's own compiler takes, with messages: see `Tests/Torture/schemas/protobuf_answers.py`.
+/// A generated file with the verdict of protobuf's own compiler: see `Tests/Torture/schemas/protobuf_answers.py`.
 private struct Answer: Decodable {
     struct Value: Decodable {
         var bytes: String
@@ -12,7 +12,8 @@ private struct Answer: Decodable {
     }
 
     var schema: String
-    var values: [Value]
+    /// nil for a file that the compiler refuses.
+    var values: [Value]?
 }
 
 private let file = ProcessInfo.processInfo.environment["PROTOBUF_ANSWERS"]
@@ -21,13 +22,17 @@ private let file = ProcessInfo.processInfo.environment["PROTOBUF_ANSWERS"]
 func protobufOracle() throws {
     for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
+        guard let values = answer.values else {
+            #expect(throws: SchemaError.self, "\(answer.schema)") { try ProtobufSchema(SchemaSource(answer.schema)) }
+            continue
+        }
         let schema = try ProtobufSchema(SchemaSource(answer.schema))
         for text in [schema.canonicalText, schema.normalizedText, schema.serializedText] {
             let same = try ProtobufSchema(SchemaSource(text))
             #expect(same.incompatibilities(readingDataOf: schema) == [], "\(answer.schema)")
             #expect(try ProtobufSchema(SchemaSource(same.canonicalText)).canonicalText == same.canonicalText)
         }
-        for value in answer.values {
+        for value in values {
             let bytes = try schema.encode(JSONValue(parsing: value.text))
             #expect(bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() == value.bytes)
             #expect(try schema.encode(schema.decode(bytes)) == bytes)

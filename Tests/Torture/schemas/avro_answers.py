@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Writes generated pairs of Avro schemas with the verdict of Apache's own library, a line each.
 
-    pip install avro fastavro
     Tests/Torture/schemas/avro_answers.py SEED COUNT > answers.jsonl
     AVRO_ANSWERS=$PWD/answers.jsonl swift test --filter avroOracle
 
@@ -26,6 +25,8 @@ SYMBOLS = ["A", "B", "C", "D"]
 class Generator:
     def __init__(self, chance):
         self.chance, self.names, self.count = chance, [], 0
+        # Within a namespace a type without one cannot be named, so either all types have one or none has.
+        self.namespaces = chance.choice([[""], ["a."], ["a.", "a.b.", "c."]])
 
     def type(self, depth, in_union=False):
         kinds = ["primitive"] * 4 + ["known"] + ["array", "map", "named", "named", "union"] * (depth > 0)
@@ -46,7 +47,7 @@ class Generator:
 
     def named(self, depth):
         self.count += 1
-        name = f"N{self.count}"
+        name = f"{self.chance.choice(self.namespaces)}N{self.count}"
         kind = self.chance.choice(["record", "record", "enum", "fixed"])
         if kind == "record":
             fields = [{"name": f"f{i}", "type": self.type(depth - 1)} for i in range(self.chance.randint(0, 4))]

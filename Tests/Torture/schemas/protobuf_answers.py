@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""Writes generated `.proto` files that protobuf's own compiler takes, with messages of theirs, a line each.
+"""Writes generated `.proto` files with the verdict of protobuf's own compiler and with messages of theirs, a line each.
 
-    pip install protobuf grpcio-tools
-    Tests/Torture/schemas/protobuf_answers.py SEED COUNT > answers.jsonl 2> refused.txt
+    Tests/Torture/schemas/protobuf_answers.py SEED COUNT > answers.jsonl
     PROTOBUF_ANSWERS=$PWD/answers.jsonl swift test --filter protobufOracle
 
-Messages are there as bytes and as JSON text. Some files were damaged and are valid all the same.
+Messages are there as bytes and as JSON text. Half of the files were damaged; one that the compiler refuses has no
+`values` and does not count.
 """
 
 import json
@@ -24,6 +24,14 @@ WHOLE = {
 }  # fmt: skip
 SCALARS = [*WHOLE, "bool", "float", "double", "string", "bytes"]
 KNOWN = {"Timestamp": "timestamp", "Duration": "duration", "Struct": "struct", "Int64Value": "wrappers"}
+# Myelin takes some files that the compiler refuses, because their messages are clear all the same.
+# The patterns are searched for in the compiler's complaints and in the file.
+TOLERATED = {
+    "an import without a file, or a built-in type without its import": r'File not found|Backslashes|"google\.protobuf\.\w+" is',
+    "an unknown or misplaced option": r'Option ".*" unknown|Value must be|has no value named|repeated field encoding|\[packed = true\] can',
+    "an enum value that has the name of something beside its enum": r"C\+\+ scoping",
+    "an empty statement in a oneof, or a package that begins with a dot": r";;|\{;|package +\.",
+}
 INCLUDED = os.path.join(os.path.dirname(protoc.__file__), "_proto")
 
 
@@ -93,12 +101,19 @@ def damaged(text, chance):
 
 
 def compiled(text, folder):
-    """The descriptors of a file and its imports, or None for a file that is not valid."""
+    """The descriptors of a file and its imports, or the compiler's complaints as a string."""
     with open(f"{folder}/t.proto", "w") as file:
         file.write(text)
     arguments = ["protoc", f"-I{folder}", f"-I{INCLUDED}", f"--descriptor_set_out={folder}/out", "--include_imports"]
-    if protoc.main([*arguments, f"{folder}/t.proto"]) != 0:
-        return None
+    with open(f"{folder}/errors", "w+") as errors:
+        own = os.dup(2)
+        os.dup2(errors.fileno(), 2)
+        status = protoc.main([*arguments, f"{folder}/t.proto"])
+        os.dup2(own, 2)
+        os.close(own)
+        errors.seek(0)
+        if status != 0:
+            return errors.read()
     with open(f"{folder}/out", "rb") as file:
         return descriptor_pb2.FileDescriptorSet.FromString(file.read())
 
@@ -162,9 +177,14 @@ def main(seed, count):
         while count > 0:
             text = Generator(chance).file()
             text = damaged(text, chance) if chance.random() < 0.5 else text
-            if files := compiled(text, folder):
-                print(json.dumps({"schema": text, "values": list(messages(files, chance, 3))}))
+            result = compiled(text, folder)
+            if not isinstance(result, str):
+                print(json.dumps({"schema": text, "values": list(messages(result, chance, 3))}))
                 count -= 1
+            elif reasons := [reason for reason, pattern in TOLERATED.items() if re.search(pattern, result + text)]:
+                print(f"left out: {reasons[0]}", file=sys.stderr)
+            else:
+                print(json.dumps({"schema": text}))
 
 
 TYPES = descriptor_pb2.FieldDescriptorProto.Type
