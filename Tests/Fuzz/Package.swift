@@ -30,6 +30,10 @@ func fuzzer(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
 
 let package = Package(
     name: "fuzzers",
+    dependencies: [
+        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
+    ],
     targets: [
         .target(
             name: "CShims", path: "Modules/CShims",
@@ -44,7 +48,12 @@ let package = Package(
         module("KafkaProtocol", ["Primitives"], exclude: ["Tables"]),
         module("WireProtocol", ["Primitives"]),
         module("StorageEngine", ["Primitives", "RecordBatch", "CShims"]),
-        module("SchemaRegistry", ["Primitives"]),
+        module(
+            "SchemaRegistry",
+            [
+                "Primitives", .product(name: "HashTreeCollections", package: "swift-collections"),
+                .product(name: "Crypto", package: "swift-crypto"),
+            ]),
         // What reads metrics of clients, without what its modules need besides.
         .target(
             name: "Telemetry", dependencies: ["Primitives"], path: "Modules/Telemetry/ClientMetrics",

@@ -11,6 +11,8 @@ import SchemaRegistry
 //   2  an Avro schema, a line feed, and bytes: they are a value that comes back from its own bytes, or none for every reader
 //   3  a JSON Schema, a line feed, and a document that is checked
 //   4  a Protobuf schema, a form feed, and bytes: they are a message that comes back from its own bytes, or none
+//   5  lines of a key, a tab and a value of `_schemas`: what is read is written and read again, and replayed
+//   6  a CEL condition, a line feed, and a JSON document on which it is evaluated
 
 func checkDocument(_ bytes: [UInt8]) {
     guard let value = try? JSONValue(parsing: bytes) else { return }
@@ -48,13 +50,53 @@ func checkMessage(_ bytes: [UInt8], of text: String) {
     require(again == value, "\(text): \(value.text) became \(again?.text ?? "an error")")
 }
 
+/// A line without a tab is a tombstone.
+func checkRecords(_ bytes: ArraySlice<UInt8>) {
+    var image = RegistryImage()
+    for line in bytes.split(separator: 0x0a) {
+        let parts = line.split(separator: 0x09, maxSplits: 1, omittingEmptySubsequences: false)
+        guard let record = try? RegistryRecord.read(key: parts[0], value: parts.dropFirst().first, writtenAt: .none)
+        else { continue }
+        let again = try? RegistryRecord.read(
+            key: record.key.text.utf8, value: record.value?.text.utf8, writtenAt: .none)
+        require(again?.key == record.key && again?.value == record.value, "\(record.key.text) is not read as written")
+        image.replay(record)
+    }
+    for version in image.subjects.flatMap({ image.versions(of: $0, includingDeleted: true) }) {
+        let context = version.subject.context
+        let sharers = image.versions(withID: version.id, in: context)
+        require(sharers.contains { $0 === version }, "id \(version.id) does not lead to its version")
+        require(
+            sharers.allSatisfy { $0.definition.text == version.definition.text }, "id \(version.id) has two schemas")
+        require(version.id <= image.lastID(in: context), "id \(version.id) would be given again")
+        _ = try? image.parse(version)
+        // The registry has to answer for any state that the topic can hold.
+        for body in [version.definition.json, ["schema": "\"int\""]] {
+            _ = try? image.register(Registration(body, under: version.subject))
+        }
+    }
+}
+
+func checkCondition(_ expression: String, on document: [UInt8]) {
+    for type in ["CEL", "CEL_FIELD"] {
+        let rule: JSONValue = [
+            "name": "fuzzed", "kind": "CONDITION", "mode": "WRITE", "type": .string(type), "expr": .string(expression),
+        ]
+        guard let definition = try? SchemaDefinition(["schemaType": "JSON", "ruleSet": ["domainRules": [rule]]]),
+            let schema = try? ParsedSchema(.json, SchemaSource(#"{"properties":{"a":{},"b":{"type":"string"}}}"#)),
+            let contract = try? Contract(schema, definition)
+        else { continue }
+        _ = contract.violations(in: SharedBytes(document), message: [], at: Timestamp(rawValue: 1_700_000_000_000))
+    }
+}
+
 fuzz { bytes in
     guard let kind = bytes.array.first else { return }
     let rest = bytes.array.dropFirst()
-    let end = rest.firstIndex(of: kind % 5 == 4 ? 0x0c : 0x0a) ?? rest.endIndex
+    let end = rest.firstIndex(of: kind % 7 == 4 ? 0x0c : 0x0a) ?? rest.endIndex
     let text = String(decoding: rest[..<end], as: UTF8.self)
     let value = Array(rest[end...].dropFirst())
-    switch kind % 5 {
+    switch kind % 7 {
     case 0: checkDocument(Array(rest))
     case 1: checkSchema(text, of: AvroSchema.self)
     case 2: checkValue(value, of: text)
@@ -64,8 +106,10 @@ fuzz { bytes in
             return
         }
         _ = schema.validate(value)
-    default:
+    case 4:
         checkSchema(text, of: ProtobufSchema.self)
         checkMessage(value, of: text)
+    case 5: checkRecords(rest)
+    default: checkCondition(text, on: value)
     }
 }
