@@ -200,7 +200,7 @@ let package = Package(
             name: "CommandLineTool",
             dependencies: [
                 "AdminClient", "MyelinClient", "WireProtocol", "Transport", "Primitives", "ClusterSecurity",
-                "RecordBatch",
+                "RecordBatch", "SchemaRegistry", "RegistryClient",
                 "Settings", "StorageEngine", arguments, yaml, .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"), .product(name: "Crypto", package: "swift-crypto"),
             ], path: "Apps/CommandLineTool", swiftSettings: strict),
@@ -287,7 +287,7 @@ let package = Package(
             name: "CLITests",
             dependencies: [
                 "CommandLineTool", "myelin", "MyelinClient", "AdminClient", "WireProtocol", "Transport", "Primitives",
-                "RecordBatch", "TestNode",
+                "RecordBatch", "TestNode", "SchemaRegistry", "RegistryClient",
             ], path: "Tests/CLITests", swiftSettings: strict),
     ]
 )

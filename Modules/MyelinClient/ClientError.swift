@@ -32,6 +32,9 @@ public struct ClientError: Error, Equatable, Sendable, CustomStringConvertible {
     public let isRetriable: Bool
     /// The partition's actual end offset, set with `.refused("END_OFFSET_CHANGED")`. See `Producer.append`.
     public let endOffset: Offset?
+    /// The records for which the broker refused a whole batch, by their places in it, each with the broker's reason.
+    /// In the error of a `Delivery`, its own record has place 0 and the others are left out.
+    public internal(set) var invalidRecords: [Int: String] = [:]
 
     public init(
         _ reason: Reason, _ message: String, remedy: String = "", isRetriable: Bool = false, endOffset: Offset? = nil

@@ -58,16 +58,6 @@ extension RegistryClient {
             messages: try fields.list("messages", JSONFields.text))
     }
 
-    /// What holds for a subject or a context, be it set there or inherited.
-    public func config(of subject: SubjectName) async throws -> SubjectConfig {
-        try SubjectConfig(await call("GET", Self.path("config", subject), query: [("defaultToGlobal", "true")]))
-    }
-
-    /// The path of a subject's or a context's config or mode. That of the default context names no subject.
-    static func path(_ resource: String, _ subject: SubjectName) -> [String] {
-        subject.rawValue.isEmpty ? [resource] : [resource, subject.rawValue]
-    }
-
     /// As `call`, but nil where the registry answers with one of its own codes for "not found".
     func find(
         _ method: String, _ path: [String], query: [(String, String)] = [], body: JSONValue? = nil
@@ -80,7 +70,8 @@ extension RegistryClient {
     }
 
     /// All elements of a list, asked for in pages that fit an answer over RPC even with the longest names.
-    func list(_ path: [String], query: [(String, String)], pageSize: Int = 1_000) async throws -> [JSONValue] {
+    private func list(_ path: [String], query: [(String, String)]) async throws -> [JSONValue] {
+        let pageSize = 1_000
         var elements: [JSONValue] = []
         while true {
             let paging = [("offset", "\(elements.count)"), ("limit", "\(pageSize)")]

@@ -29,6 +29,8 @@ struct UsageTests {
             ["policy", "set"], ["policy", "set", "x"], ["policy", "set", "x", "a=b", "--file", "y"],
             ["policy", "test", "--partitions", "3"], ["plan"], ["apply", "-f"], ["app", "create", "billing"],
             ["tenant", "alter", "pay"], ["request", "approve"], ["app", "rotate", "pay.x", "--form", "xml"],
+            ["schema", "get"], ["schema", "get", "a:0"], ["schema", "check"], ["schema", "config", "--level", "most"],
+            ["schema", "check", "a", "b.avsc", "--against", "c.avsc"], ["topic", "produce", "x", "--message", "M"],
         ])
     func wrong(arguments: [String]) async {
         let run = await tool(arguments)
@@ -97,6 +99,9 @@ struct UsageTests {
         ["request", "access"], ["request", "approve"], ["request", "reject"], ["request", "revoke"], ["plan"],
         ["apply"],
         ["export"], ["certs", "init"], ["certs", "issue"], ["certs", "renew"], ["certs", "revoke"], ["certs", "show"],
+        ["schema", "register"], ["schema", "get"], ["schema", "list"], ["schema", "check"], ["schema", "diff"],
+        ["schema", "delete"], ["schema", "config"], ["schema", "mode"], ["schema", "contexts"], ["schema", "import"],
+        ["schema", "export"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

@@ -24,7 +24,8 @@ struct MyelinCommand: ParsableCommand {
         version: "myelin \(toolVersion)",
         subcommands: [
             ClusterCommand.self, TopicCommand.self, PartitionCommand.self, GroupCommand.self,
-            TransactionCommand.self, AccessCommand.self, UserCommand.self, RoleCommand.self, QuotaCommand.self,
+            TransactionCommand.self, SchemaCommand.self,
+            AccessCommand.self, UserCommand.self, RoleCommand.self, QuotaCommand.self,
             PolicyCommand.self, AuditCommand.self, PortalGroup.self, TenantCommand.self, ApplicationCommand.self,
             RequestCommand.self, PlanCommand.self, ApplyCommand.self, ExportCommand.self, CertsCommand.self,
             BenchCommand.self, DoctorCommand.self, ConfigCommand.self, CompletionsCommand.self, VersionCommand.self,

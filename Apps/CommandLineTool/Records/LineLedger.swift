@@ -13,6 +13,17 @@ struct Shortfall: Sendable {
     var error: (any Error)?
     /// After a time-out or an interruption: some may be stored all the same.
     var isUncertain = false
+    /// The first lines that the broker found invalid. The others of their batches were refused with them.
+    private(set) var invalidLines: [(line: Int64, reason: String)] = []
+
+    private static let invalidLineCountMax = 1_000
+
+    fileprivate mutating func addInvalid(_ lines: [Int64], by error: any Error) {
+        for (place, reason) in (error as? ClientError)?.invalidRecords.sorted(by: <) ?? []
+        where lines.indices.contains(place) && invalidLines.count < Self.invalidLineCountMax {
+            invalidLines.append((lines[place], reason))
+        }
+    }
 
     fileprivate mutating func add(_ line: Int64, _ error: any Error, isNeighbour: Bool) {
         if isNeighbour, let last = lines.popLast() {
@@ -75,6 +86,7 @@ final class LineLedger: Sendable {
             try await sender.append(
                 records.map(\.record), to: TopicPartition(topic: topic, partition: partition), ifEndsAt: end)
         } catch {
+            state.withLock { $0.shortfall.addInvalid(records.map(\.line), by: error) }
             source.yield((records.map(\.line), .failure(error)))
             throw error
         }
@@ -94,6 +106,7 @@ final class LineLedger: Sendable {
                     isNeighbour = false
                     onStored(position)
                 } catch {
+                    if case .success = result { state.withLock { $0.shortfall.addInvalid([line], by: error) } }
                     note(line, error, isNeighbour)
                     isNeighbour = true
                 }

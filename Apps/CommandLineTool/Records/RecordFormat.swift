@@ -9,6 +9,8 @@ package struct FoundRecord: Sendable {
     package let topic: String
     package let partition: PartitionIndex
     package let record: Record
+    var decodedKey: DecodedPart?
+    var decodedValue: DecodedPart?
 
     package init(topic: String, partition: PartitionIndex, record: Record) {
         self.topic = topic
@@ -107,8 +109,8 @@ package struct RecordFormat: Sendable {
         for piece in pieces {
             switch piece {
             case .text(let bytes): result += bytes
-            case .value: result += Self.content(record.value, isSafe)
-            case .key: result += Self.name(record.key, isSafe)
+            case .value: result += Self.content(found.decodedValue?.bytes ?? record.value, isSafe)
+            case .key: result += Self.name(found.decodedKey?.bytes ?? record.key, isSafe)
             case .offset: result += "\(record.offset)".utf8
             case .partition: result += "\(found.partition)".utf8
             case .topic: result += found.topic.utf8
@@ -166,8 +168,14 @@ package enum SafeText {
 }
 
 extension FoundRecord {
-    /// Text where the bytes are UTF-8, else base64; the encoding says which.
+    /// The stored bytes are always there, so that a program can copy the record; what a schema makes of them is added.
     package var document: Document {
+        guard case .fields(let stored) = storedDocument else { preconditionFailure("a record has fields") }
+        return .fields(stored + (decodedKey?.fields(of: "key") ?? []) + (decodedValue?.fields(of: "value") ?? []))
+    }
+
+    /// Text where the bytes are UTF-8, else base64; the encoding says which.
+    private var storedDocument: Document {
         let (key, value) = (Self.content(record.key), Self.content(record.value))
         return [
             "topic": .text(topic), "partition": .integer(partition.rawValue),

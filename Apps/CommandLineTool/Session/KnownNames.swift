@@ -2,6 +2,9 @@
 
 import AdminClient
 import ArgumentParser
+import Primitives
+import RegistryClient
+import SchemaRegistry
 import Settings
 import Transport
 import WireProtocol
@@ -20,6 +23,7 @@ struct KnownNames: Sendable {
     var users: [String] = []
     var roles: [String] = []
     var policies: [String] = []
+    var subjects: [String] = []
     var profiles: [String] = []
     var tenants: [String] = []
     var applications: [String] = []
@@ -48,6 +52,9 @@ struct KnownNames: Sendable {
         names.users = await users?.map(\.name) ?? []
         names.roles = await Set((users ?? []).flatMap(\.roles)).sorted()
         names.policies = await policies?.map(\.name) ?? []
+        if arguments.prefix(3).contains(where: ["schema", "produce"].contains) {
+            names.subjects = (try? await RegistryClient(client).subjects())?.map(\.rawValue) ?? []
+        }
         await client.close()
         return names
     }
@@ -84,6 +91,7 @@ extension CompletionKind {
     static var users: CompletionKind { .custom { _, _, _ in KnownNames.current.users } }
     static var roles: CompletionKind { .custom { _, _, _ in KnownNames.current.roles } }
     static var policies: CompletionKind { .custom { _, _, _ in KnownNames.current.policies } }
+    static var subjects: CompletionKind { .custom { _, _, _ in KnownNames.current.subjects } }
     static var tenants: CompletionKind { .custom { _, _, _ in KnownNames.current.tenants } }
     static var applications: CompletionKind { .custom { _, _, _ in KnownNames.current.applications } }
     static var profiles: CompletionKind { .custom { _, _, _ in KnownNames.current.profiles } }

@@ -15,12 +15,20 @@ public struct Delivery: Sendable {
         var place = place
         for outcome in await batch.outcomes() {
             guard place >= outcome.recordCount else {
-                let base = try outcome.result.get()
+                let base = try outcome.result.mapError { $0.narrowed(toRecordAt: place) }.get()
                 return RecordPosition(partition: batch.partition, offset: base.map { $0 + Int64(place) })
             }
             place -= outcome.recordCount
         }
         preconditionFailure("a batch for \(batch.partition) ended without record \(self.place)")
+    }
+}
+
+extension ClientError {
+    fileprivate func narrowed(toRecordAt place: Int) -> ClientError {
+        var error = self
+        error.invalidRecords = invalidRecords[place].map { [0: $0] } ?? [:]
+        return error
     }
 }
 

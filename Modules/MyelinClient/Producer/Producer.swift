@@ -327,7 +327,12 @@ public actor Producer {
             throw ClientError(
                 code: answer.errorCode, "\(partition)", detail: answer.errorMessage,
                 endOffset: Offset(answer.baseOffset))
-        default: throw ClientError(code: answer.errorCode, "\(partition)", detail: answer.errorMessage)
+        default:
+            var error = ClientError(code: answer.errorCode, "\(partition)", detail: answer.errorMessage)
+            for record in answer.recordErrors {
+                error.invalidRecords[Int(record.batchIndex)] = record.batchIndexErrorMessage ?? "the record is invalid"
+            }
+            throw error
         }
     }
 

@@ -20,14 +20,14 @@ public enum CompatibilityLevel: String, CaseIterable, Sendable {
         }
     }
 
-    var readsEarlier: Bool {
+    package var readsEarlier: Bool {
         switch self {
         case .backward, .backwardTransitive, .full, .fullTransitive: true
         case .none, .forward, .forwardTransitive: false
         }
     }
 
-    var isReadByEarlier: Bool {
+    package var isReadByEarlier: Bool {
         switch self {
         case .forward, .forwardTransitive, .full, .fullTransitive: true
         case .none, .backward, .backwardTransitive: false

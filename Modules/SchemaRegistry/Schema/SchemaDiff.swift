@@ -137,10 +137,10 @@ public struct SchemaDiff: Sendable {
 
 extension ParsedSchema {
     /// The schema for people to read and compare: indented JSON, or the text of a `.proto` file.
-    public var readableText: String {
-        let text = canonicalText
-        guard format != .protobuf else { return text }
-        // An Avro type takes up to four levels of JSON.
-        return (try? JSONValue(parsing: text, depthMax: 4 * SchemaLimits().depthMax))?.indentedText ?? text
-    }
+    public var readableText: String { SchemaDefinition(format, canonicalText).readableText }
+}
+
+extension SchemaDefinition {
+    /// The text as it is stored, indented if it is JSON.
+    public var readableText: String { JSONValue(schemaText: text)?.indentedText ?? text }
 }

@@ -18,7 +18,7 @@ struct DeclaredFiles {
         try paths.flatMap { path in
             path == "-" ? [path] : try files(at: path)
         }.flatMap { path in
-            try documents(in: read(path), file: path == "-" ? "standard input" : path)
+            try documents(in: TextFile(path, in: context))
         }
     }
 
@@ -36,30 +36,14 @@ struct DeclaredFiles {
         return files.map { (path as NSString).appendingPathComponent($0) }
     }
 
-    private func read(_ path: String) throws -> [UInt8] {
+    private func documents(in file: TextFile) throws -> [FileValue] {
         do {
-            // Also what a shell gives for <(…), which is no plain file.
-            let file = path == "-" ? context.input() : try FileHandle(forReadingFrom: URL(filePath: path))
-            return Array(try file.readToEnd() ?? Data())
-        } catch {
-            throw Failure.usage("\(path) cannot be read: \(reason(error))")
-        }
-    }
-
-    private func documents(in bytes: [UInt8], file: String) throws -> [FileValue] {
-        var splitter = TextLines()
-        let lines = try splitter.split(bytes) + splitter.finish()
-        if let line = lines.first(where: { !$0.isText }) {
-            throw Failure.usage("\(file):\(line.number): this is no text in UTF-8", advice: ["Save the file as UTF-8."])
-        }
-        let text = lines.map { String(decoding: $0.bytes, as: UTF8.self) }.joined(separator: "\n")
-        do {
-            let parser = try Parser(yaml: text)
+            let parser = try Parser(yaml: file.text)
             var documents: [FileValue] = []
-            while let node = try parser.nextRoot() { documents.append(FileValue(node, in: file)) }
+            while let node = try parser.nextRoot() { documents.append(FileValue(node, in: file.name)) }
             return documents.filter { !$0.isNull }
         } catch let error as YamlError {
-            throw Failure(error, in: file)
+            throw Failure(error, in: file.name)
         }
     }
 }

@@ -54,6 +54,8 @@ struct ProduceReport: Report {
             "failedRecordCount": .integer(shortfall.recordCount),
             "failedLines": .list(
                 shortfall.lines.map { ["first": .integer($0.lowerBound), "last": .integer($0.upperBound)] }),
+            "invalidLines": .list(
+                shortfall.invalidLines.map { ["line": .integer($0.line), "reason": .text($0.reason)] }),
             "error": .error(cause.map { RPCError(describing: $0) }),
         ]
     }
@@ -66,7 +68,14 @@ struct ProduceReport: Report {
             throw CancellationError()
         }
         let failure = (cause as? Failure) ?? (cause as? ClientError).map { Failure($0) } ?? Failure(reason(cause))
-        throw Failure(failure.message, advice: failure.advice + rest, status: failure.status)
+        throw Failure(failure.message, advice: reasons + failure.advice + rest, status: failure.status)
+    }
+
+    /// Why the broker found lines invalid.
+    private var reasons: [String] {
+        let shown = shortfall.invalidLines.prefix(Self.shownRangeCount).map { "\(noun) \($0.line): \($0.reason)" }
+        return shown
+            + (shortfall.invalidLines.count > shown.count ? ["More are invalid: --output json lists them."] : [])
     }
 
     /// What is left to be sent.

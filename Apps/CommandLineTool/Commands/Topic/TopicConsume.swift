@@ -5,6 +5,7 @@ import ArgumentParser
 import Foundation
 import MyelinClient
 import Primitives
+import SchemaRegistry
 import WireProtocol
 
 struct TopicConsume: ParsableCommand, NodeCommand {
@@ -12,7 +13,8 @@ struct TopicConsume: ParsableCommand, NodeCommand {
         commandName: "consume", abstract: "Prints the records of a topic.",
         discussion: """
             Reads from --from up to where the topic ends when the command starts, or with --follow until Ctrl-C. Records come \
-            in order within a partition. Joins no group and commits nothing. --output json prints one object per line.
+            in order within a partition. Joins no group and commits nothing. --output json prints one object per line. Keys and \
+            values that name a schema of the registry are shown as JSON.
 
             FORMAT: \(RecordFormat.help)
 
@@ -23,6 +25,7 @@ struct TopicConsume: ParsableCommand, NodeCommand {
               myelin topic consume orders --from 15m --format '%d %k\\n'
               myelin topic consume orders --max 5 --format '%p/%o  %k  %v\\n'
               myelin topic consume orders --follow --output json
+              myelin topic consume orders --raw --format '%v' --max 1
             """)
 
     @Argument(help: "Topic.", completion: .topics)
@@ -63,6 +66,13 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Read from a replica in this rack instead of the leader.", valueName: "name"))
     var rack = ""
 
+    @Flag(help: "Print keys and values as they are stored, also those that name a schema.")
+    var raw = false
+
+    @Option(help: ArgumentHelp("The context of the registry in which ids of schemas count.", valueName: "name"))
+    var schemaContext = "."
+
+    @OptionGroup var registryOptions: RegistryOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
@@ -82,7 +92,14 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let printer = RecordPrinter(format: try recordFormat, output: outputOptions.output, context: context)
+        let decoder =
+            raw
+            ? nil
+            : RecordDecoder(
+                try registryOptions.session(node, in: context), in: ContextName(schemaContext),
+                console: context.console)
+        let printer = RecordPrinter(
+            format: try recordFormat, output: outputOptions.output, decoder: decoder, context: context)
         let chosen = try choose(from: await node.describe(topic))
         do {
             try await node.withClient { client in
@@ -116,7 +133,7 @@ struct TopicConsume: ParsableCommand, NodeCommand {
         while await !consumer.hasReachedEnd {
             let records = try await consumer.poll()
             for found in records {
-                try printer.print(
+                try await printer.print(
                     FoundRecord(topic: topic, partition: found.partition.partition, record: found.record))
                 left -= 1
                 if left == 0 { return try console.flush() }
@@ -163,9 +180,11 @@ struct TopicConsume: ParsableCommand, NodeCommand {
 private struct RecordPrinter {
     let format: RecordFormat
     let output: OutputFormat
+    let decoder: RecordDecoder?
     let context: CommandEnvironment
 
-    func print(_ found: FoundRecord) throws {
+    func print(_ stored: FoundRecord) async throws {
+        let found = try await decoder?.decode(stored) ?? stored
         switch output {
         case .table:
             try context.console.write(format.bytes(of: found, isSafe: context.terminal.isOutputTerminal))

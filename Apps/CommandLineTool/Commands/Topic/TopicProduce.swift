@@ -14,7 +14,8 @@ struct TopicProduce: ParsableCommand, NodeCommand {
             One line is one record, blank lines are none. With --key-separator the text before the first separator is the \
             key; records with a key go to the partition that Kafka's Java client would choose. Ends when the input does, \
             when every record is acknowledged. Where something fails, says which lines are not stored. With --expect-end \
-            all records are stored together, or none if somebody else has written meanwhile.
+            all records are stored together, or none if somebody else has written meanwhile. With --schema each value is \
+            JSON, and is stored as Confluent's serializers would store it.
 
             EXAMPLES:
               printf 'k1:v1\\nk2:v2\\n' | myelin topic produce orders --key-separator :
@@ -24,6 +25,7 @@ struct TopicProduce: ParsableCommand, NodeCommand {
               myelin topic produce orders --value '{}' --header source=cli --partition 0
               myelin topic produce orders --key k1 --value '' --empty-as-null
               myelin topic produce orders --key k1 --value v2 --partition 0 --expect-end 17
+              myelin topic produce orders --schema orders-value --file orders.jsonl
             """)
 
     @Argument(help: "Topic.", completion: .topics)
@@ -78,6 +80,8 @@ struct TopicProduce: ParsableCommand, NodeCommand {
     @Flag(help: "Lines are bytes, not text: \\r, byte order marks and blank lines stay.")
     var raw = false
 
+    @OptionGroup var schemaOptions: RecordSchemaOptions
+    @OptionGroup var registryOptions: RegistryOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
@@ -96,6 +100,8 @@ struct TopicProduce: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let partition = try await checkPartition(of: node.describe(topic))
+        let encoder = try await schemaOptions.encoder(from: registryOptions, node, in: context)
+        let noun = value.isEmpty ? "line" : "value"
         let input =
             try value.isEmpty ? file.map { try InputReader(path: $0) } ?? InputReader(context.input()) : nil
         let isTyped = value.isEmpty && file == nil && context.terminal.isInteractive
@@ -110,7 +116,8 @@ struct TopicProduce: ParsableCommand, NodeCommand {
         async let _: Void = DelayNotice(node: node, topic: topic).explain(ledger, progress, on: console)
 
         var reader = RecordReader(
-            rule, to: topic, partition, isRaw: raw, isFile: input?.byteCount != nil, console: console)
+            rule, to: topic, partition, isRaw: raw, isFile: input?.byteCount != nil || !encoder.isEmpty,
+            console: console)
         var isAtEnd = false
         let (tally, failure) = try await RecordSender.attempt(node, settings) { sender in
             if let expectEnd, let partition {
@@ -123,15 +130,18 @@ struct TopicProduce: ParsableCommand, NodeCommand {
                         records += next
                     }
                 }
+                let (encoded, flaw) = encoder.encode(records, noun: noun)
+                if let flaw { throw flaw }
                 isAtEnd = true
-                try await ledger.append(records, to: topic, partition, ifEndsAt: Offset(expectEnd), through: sender)
+                try await ledger.append(encoded, to: topic, partition, ifEndsAt: Offset(expectEnd), through: sender)
             } else {
-                try await ledger.send(values(to: partition), through: sender)
-                if let input {
-                    try await read(input, with: &reader, sender, progress) {
-                        try await ledger.send($0, through: sender)
-                    }
+                func send(_ records: [LineRecord]) async throws {
+                    let (encoded, flaw) = encoder.encode(records, noun: noun)
+                    try await ledger.send(encoded, through: sender)
+                    if let flaw { throw flaw }
                 }
+                try await send(values(to: partition))
+                if let input { try await read(input, with: &reader, sender, progress, take: send) }
             }
             isAtEnd = true
         }
@@ -141,7 +151,7 @@ struct TopicProduce: ParsableCommand, NodeCommand {
         let report = ProduceReport(
             topic: topic, tally: tally, elapsed: (ContinuousClock.now - start).nanoseconds,
             blankLineCount: reader.blankCount, lastLine: ledger.lastLine, shortfall: ledger.shortfall,
-            failure: failure, isAtEnd: isAtEnd, noun: value.isEmpty ? "line" : "value")
+            failure: failure, isAtEnd: isAtEnd, noun: noun)
         try context.show(report, as: outputOptions.output)
         try report.check(console)
     }

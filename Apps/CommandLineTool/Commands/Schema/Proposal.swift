@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Primitives
+import RegistryClient
+import SchemaRegistry
+import Yams
+
+/// What is registered together with a schema's text.
+struct ContractOptions: ParsableArguments {
+    @Option(
+        help: ArgumentHelp("JSON or YAML with tags, properties and sensitive.", valueName: "file"), completion: .file())
+    var metadata: String?
+
+    @Option(
+        help: ArgumentHelp("JSON or YAML with domainRules, migrationRules and encodingRules.", valueName: "file"),
+        completion: .file())
+    var rules: String?
+
+    @Flag(help: "Ignore differences of order that mean nothing.")
+    var normalize = false
+}
+
+/// A file as the next version of a subject.
+struct Proposal {
+    let subject: SubjectName
+    let file: SchemaFile
+    let definition: SchemaDefinition
+    let schema: ParsedSchema
+    let normalizes: Bool
+
+    init(
+        _ path: String, for subject: SubjectName, _ options: SchemaFileOptions, _ contract: ContractOptions,
+        at registry: RegistrySession, in context: CommandEnvironment
+    ) async throws {
+        guard options.include.isEmpty else {
+            throw Failure.usage(
+                "a registry takes no files for what a schema imports, so --include does not help",
+                advice: ["Register each of them, then name it: --reference NAME=SUBJECT:VERSION"])
+        }
+        let file = try SchemaFile(path, format: options.type?.value, in: context)
+        var definition = SchemaDefinition(file.format, file.text)
+        for reference in options.reference {
+            definition.references.append(try await Self.resolve(reference, in: subject.context, at: registry))
+        }
+        if let path = contract.metadata {
+            let members = ["tags", "properties", "sensitive"]
+            definition.metadata = try Self.read(path, members, in: context, SchemaMetadata.init)
+        }
+        if let path = contract.rules {
+            let members = ["domainRules", "migrationRules", "encodingRules", "enableAt"]
+            definition.ruleSet = try Self.read(path, members, in: context, RuleSet.init)
+        }
+        do {
+            schema = try await registry.client.parse(definition, in: subject.context)
+        } catch let flaw as SchemaError {
+            let missing = Set(file.format.referenceNames(in: file.text)).subtracting(options.reference.map(\.key))
+            throw file.invalid(flaw, missing: missing.min(), remedy: "SUBJECT:VERSION")
+        }
+        (self.subject, self.file, self.definition, normalizes) = (subject, file, definition, contract.normalize)
+    }
+
+    /// The registry gives the verdict, as it knows all that counts. The reasons are worked out here, for a readable form.
+    ///
+    /// - Parameters:
+    ///   - number: Compares with this version only.
+    ///   - level: In place of the subject's own. The registry cannot be asked about another level.
+    func check(
+        against number: Int32? = nil, level: CompatibilityLevel? = nil, at registry: RegistrySession
+    ) async throws -> CompatibilityReport {
+        let used = if let level { level } else { try await registry.client.config(of: subject).level ?? .backward }
+        let numbers = if let number { [number] } else { try await registry.client.versionNumbers(of: subject).sorted() }
+        var earlier: [NamedSchema] = []
+        for number in numbers.suffix(used.isTransitive ? .max : 1) {
+            let version = try await registry.version(VersionName(subject, number))
+            earlier.append(NamedSchema(name: version.name, schema: try await registry.parse(version)))
+        }
+        var report = CompatibilityReport(NamedSchema(name: file.name, schema: schema), after: earlier, level: used)
+        guard level == nil else { return report }
+        let verdict = try await registry.client.check(definition, in: subject, against: number, normalizing: normalizes)
+        report.yield(to: verdict)
+        return report
+    }
+
+    private static func resolve(
+        _ reference: Assignment, in context: ContextName, at registry: RegistrySession
+    ) async throws -> SchemaReference {
+        guard let name = VersionName(argument: reference.value) else {
+            throw Failure.usage(
+                "'\(reference.value)' is not a valid reference", advice: ["Write NAME=SUBJECT:VERSION."])
+        }
+        let version = try await registry.version(
+            VersionName(SubjectName(name.subject.rawValue, in: context), name.number))
+        return SchemaReference(name: reference.key, subject: name.subject.rawValue, version: version.number)
+    }
+
+    /// The registry ignores members that it does not know, so a slip in a name would go unnoticed there.
+    private static func read<Value>(
+        _ path: String, _ members: [String], in context: CommandEnvironment,
+        _ make: (JSONValue) throws(SchemaError) -> Value
+    ) throws -> Value {
+        let file = try TextFile(path, in: context)
+        do {
+            let json =
+                try (try? JSONValue(parsing: file.text)) ?? Yams.compose(yaml: file.text).map(JSONValue.init(yaml:))
+            if case .object(let found)? = json, let stranger = found.first(where: { !members.contains($0.name) }) {
+                throw SchemaError("'\(stranger.name)' is none of \(members.joined(separator: ", ")).")
+            }
+            return try make(json ?? .null)
+        } catch {
+            throw Failure.usage("\(file.name) cannot be read: \(reason(error))")
+        }
+    }
+}

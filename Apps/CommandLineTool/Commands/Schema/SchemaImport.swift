@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Primitives
+import RegistryClient
+import SchemaRegistry
+import Yams
+
+struct SchemaImport: ParsableCommand, RegistryCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import", abstract: "Copies the schemas of another registry with their ids.",
+        discussion: """
+            Keeps ids, versions, soft deletes, references, configs and modes. The source is the address of a registry, or \
+            a file: of schema export, the answer of GET /schemas, or the keys and values of the topic _schemas. Where an id \
+            or a version is taken by another schema, nothing is changed. Repeat the command to go on after an interruption, \
+            or to fetch what is new. It asks before it deletes a version or replaces a config or a mode.
+
+            EXAMPLES:
+              myelin schema import http://registry:8081 --dry-run
+              myelin schema import schemas.json
+              myelin schema import schemas.json --registry http://registry:8081
+            """)
+
+    @Argument(help: "Address of a registry, or a file; - is standard input.", completion: .file())
+    var source: String
+
+    @Option(
+        help: ArgumentHelp(
+            "User of the source. The password comes from MYELIN_SOURCE_PASSWORD, or is asked for; a token from MYELIN_SOURCE_TOKEN.",
+            valueName: "user"))
+    var sourceUser: String?
+
+    @Option(
+        help: ArgumentHelp("PEM file of the authorities to trust for the source.", valueName: "file"),
+        completion: .file())
+    var sourceCa: String?
+
+    @Flag(help: "Leave out the source's modes, for example because it was made read-only for the move.")
+    var withoutModes = false
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var registryOptions: RegistryOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ registry: RegistrySession, in context: CommandEnvironment) async throws {
+        var dump = try await read(in: context)
+        if withoutModes { dump.modes = [:] }
+        func makePlan() async throws -> ImportPlan {
+            ImportPlan(from: dump, to: try await registry.dump(including: dump.subjects, in: context))
+        }
+        let plan = try await makePlan()
+        let isApplied = plan.conflicts.isEmpty && !confirmation.validateOnly
+        if isApplied, plan.stepCount > 0 {
+            let losses = plan.losses
+            try context.confirm(losses, "Go on?", unless: confirmation.yes || losses.isEmpty)
+            try await perform(plan, at: registry, in: context)
+            try verify(await makePlan())
+        }
+        try context.show(ImportReport(plan: plan, isApplied: isApplied), as: outputOptions.output)
+        guard plan.conflicts.isEmpty else {
+            throw Failure(
+                "\(Units.count(Int64(plan.conflicts.count), "version")) cannot be imported; nothing was changed")
+        }
+    }
+
+    private func read(in context: CommandEnvironment) async throws -> RegistryDump {
+        if source.contains("://") {
+            let session = try RegistrySession(source, as: .source, user: sourceUser, ca: sourceCa, in: context)
+            return try await session.dump(in: context)
+        }
+        let file = try TextFile(source, in: context)
+        do {
+            let isYAML = file.text.drop { $0.isWhitespace || $0 == "-" }.hasPrefix("schemas:")
+            guard isYAML, let node = try Yams.compose(yaml: file.text) else {
+                return try RegistryDump(parsing: file.text)
+            }
+            return try RegistryDump(JSONValue(yaml: node))
+        } catch {
+            throw Failure.usage("\(file.name) is not a valid dump of a registry: \(reason(error))")
+        }
+    }
+
+    private func perform(_ plan: ImportPlan, at registry: RegistrySession, in context: CommandEnvironment) async throws
+    {
+        let progress = Progress("importing", on: context)
+        defer { progress.finish() }
+        var doneCount = 0
+        do {
+            try await registry.client.perform(plan) {
+                doneCount += 1
+                progress.update(Double(doneCount) / Double(plan.stepCount), Units.count(Int64(doneCount), "change"))
+            }
+        } catch {
+            progress.finish()
+            context.console.tell(
+                "the import stopped after \(doneCount) of \(Units.count(Int64(plan.stepCount), "change"))",
+                advice: ["The same command goes on from there."])
+            throw error
+        }
+    }
+
+    /// A registry may answer a registration with a version that it has, in place of the one that was sent.
+    private func verify(_ rest: ImportPlan) throws {
+        let flaws =
+            rest.conflicts.map { "\($0.key.subject):\($0.key.number): \($0.reason)" }
+            + rest.additions.map { "\($0.name) is missing" }
+        guard flaws.isEmpty else {
+            throw Failure("the registry has not stored all versions as they were sent", advice: Array(flaws.prefix(20)))
+        }
+    }
+}
+
+extension ImportPlan {
+    /// What the import takes away from the registry, in sentences.
+    fileprivate var losses: [String] {
+        let existing = Set(target.versions.map(\.key))
+        let losses = [
+            ("soft-delete", deletions.filter(existing.contains).map { "\($0.subject):\($0.number)" }),
+            ("change the config of", configs.keys.filter { target.configs[$0] != nil }.sorted().map(\.title)),
+            (
+                "change the mode of",
+                modes.keys.filter { (target.modes[$0] ?? .import) != .import }.sorted().map(\.title)
+            ),
+        ]
+        return losses.filter { !$1.isEmpty }.map { verb, names in
+            let more = names.count > 10 ? " and \(names.count - 10) more" : ""
+            return "The import will \(verb) \(names.prefix(10).joined(separator: ", "))\(more).".printable
+        }
+    }
+}
+
+private struct ImportReport: Report {
+    let plan: ImportPlan
+    let isApplied: Bool
+
+    var document: Document {
+        [
+            "addedVersionCount": .integer(plan.additions.count), "presentVersionCount": .integer(plan.presentCount),
+            "deletedVersionCount": .integer(plan.deletions.count), "configCount": .integer(plan.configs.count),
+            "modeCount": .integer(plan.modes.count),
+            "conflicts": .list(
+                plan.conflicts.map {
+                    [
+                        "subject": .text($0.key.subject.rawValue), "version": .integer($0.key.number),
+                        "reason": .text($0.reason),
+                    ]
+                }),
+            "imported": .bool(isApplied),
+        ]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard plan.conflicts.isEmpty else {
+            return plan.conflicts.map { "\($0.key.subject):\($0.key.number): \($0.reason)".printable }
+        }
+        let counts = [
+            (plan.additions.count, "version"), (plan.deletions.count, "soft delete"), (plan.configs.count, "config"),
+            (plan.modes.count, "mode"),
+        ].map { Units.count(Int64($0), $1) }
+        let summary =
+            "\(isApplied ? "imported" : "would import") \(counts.joined(separator: ", ")); "
+            + "the registry had \(Units.count(Int64(plan.presentCount), "version")) already"
+        // The mode of a context decides whether producers can register at all.
+        let modes = plan.modes.filter(\.key.isContext).sorted { $0.key < $1.key }.map {
+            "\($0.key.title) \(isApplied ? "is now" : "would be") in mode \($0.value.rawValue), as in the source"
+        }
+        return ([summary] + (isApplied ? [] : plan.losses) + modes).map(\.printable)
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Primitives
+import RegistryClient
+import SchemaRegistry
+
+struct SchemaList: ParsableCommand, RegistryCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists subjects with their latest version.",
+        discussion: """
+            EXAMPLES:
+              myelin schema list
+              myelin schema list 'payments.*'
+              myelin schema list orders-value --versions --deleted
+            """)
+
+    @Argument(help: "Only subjects whose names fit; * and ? as in a shell.", completion: .subjects)
+    var pattern = "*"
+
+    @Flag(help: "Every version, not the latest one alone.")
+    var versions = false
+
+    @Flag(help: "Also what is soft-deleted.")
+    var deleted = false
+
+    @OptionGroup var registryOptions: RegistryOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ registry: RegistrySession, in context: CommandEnvironment) async throws {
+        let (client, pattern, listsAll, deleted) = (registry.client, NamePattern(pattern), versions, deleted)
+        let subjects = try await client.subjects(includingDeleted: deleted).filter { pattern.matches($0.rawValue) }
+        let found = try await subjects.mapConcurrently { subject in
+            try await client.versions(of: subject, includingDeleted: deleted, last: listsAll ? .max : 1)
+        }
+        try context.show(VersionsReport(versions: Array(found.joined())), as: outputOptions.output)
+    }
+}
+
+private struct VersionsReport: Report {
+    let versions: [SchemaVersion]
+
+    var document: Document {
+        let items = versions.map { version -> Document in
+            [
+                "subject": .text(version.subject.rawValue), "version": .integer(version.number),
+                "id": .integer(version.id.rawValue), "type": .text(version.definition.format.rawValue),
+                "references": .list(version.definition.references.map { Document($0.json) }),
+                "isDeleted": .bool(version.isDeleted), "registeredAt": .time(version.timestamp),
+            ]
+        }
+        return ["schemas": .list(items)]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard !versions.isEmpty else { return ["no subjects"] }
+        var table = Table([.text("SUBJECT"), .number("VERSION"), .number("ID"), .text("TYPE"), .text("NOTES")])
+        for version in versions {
+            let references = version.referencedKeys.map { "uses \($0.subject):\($0.number)" }
+            table.add([
+                "\(version.subject)", "\(version.number)", "\(version.id)", "\(version.definition.format.title)",
+                Cell(((version.isDeleted ? ["deleted"] : []) + references).joined(separator: ", "), .dim),
+            ])
+        }
+        return table.lines(on: terminal)
+    }
+}

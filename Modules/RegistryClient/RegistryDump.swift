@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+public import SchemaRegistry
+
+/// All that a registry holds, in a form that can be saved and carried to another one.
+public struct RegistryDump: Sendable {
+    /// Soft-deleted ones included.
+    public var versions: [SchemaVersion] = []
+    /// What is set for subjects and contexts themselves.
+    public var configs: [SubjectName: SubjectConfig] = [:]
+    public var modes: [SubjectName: SubjectMode] = [:]
+
+    public init() {}
+
+    /// Reads `json`, or the answer of `GET /schemas`.
+    public init(_ json: JSONValue) throws(SchemaError) {
+        let fields = try JSONFields(json["schemas"] == nil ? ["schemas": json] : json)
+        versions = try fields.list("schemas") { version throws(SchemaError) in try SchemaVersion(version) }
+        for entry in try fields.list("configs", \.self) {
+            configs[SubjectName(try JSONFields(entry).text("subject") ?? "")] = try SubjectConfig(entry)
+        }
+        for entry in try fields.list("modes", JSONFields.init) {
+            modes[SubjectName(try entry.text("subject") ?? "")] = try entry.choice("mode")
+        }
+    }
+
+    /// Sorted, so that equal registries give equal documents. The empty subject is the default context.
+    public var json: JSONValue {
+        func entries<Value>(_ values: [SubjectName: Value], _ members: (Value) -> JSONValue) -> JSONValue {
+            .array(
+                values.sorted { $0.key < $1.key }.map {
+                    JSONValue([("subject", .string($0.key.rawValue))]).adding(members($0.value))
+                })
+        }
+        let versions = versions.sorted { $0.key < $1.key }.map {
+            SchemaVersion($0.key, id: $0.id, $0.definition, isDeleted: $0.isDeleted).json
+        }
+        return [
+            "schemas": .array(versions), "configs": entries(configs, \.json),
+            "modes": entries(modes) { ["mode": .string($0.rawValue)] },
+        ]
+    }
+}
+
+extension RegistryClient {
+    /// Reads subject by subject, which every registry can answer. It is no snapshot of a registry that changes meanwhile.
+    ///
+    /// The API cannot list configs and modes, so those of subjects without versions are missing.
+    /// - Parameters:
+    ///   - more: Subjects whose config and mode are read even if they have no versions.
+    ///   - onSubject: Called for each subject that was read, with the number of all.
+    public func dump(
+        including more: Set<SubjectName> = [], onSubject: @escaping @Sendable (Int) -> Void = { _ in }
+    ) async throws -> RegistryDump {
+        let listed = Set(try await subjects(includingDeleted: true))
+        let subjects = listed.union(more).union((try await contexts() + [.global]).map(\.scope)).sorted()
+        let parts = try await subjects.mapConcurrently { subject in
+            defer { onSubject(subjects.count) }
+            return (
+                versions: listed.contains(subject) ? try await versions(of: subject, includingDeleted: true) : [],
+                config: try await ownConfig(of: subject), mode: try await ownMode(of: subject)
+            )
+        }
+        var dump = RegistryDump()
+        for (subject, part) in zip(subjects, parts) {
+            // These two scopes answer with the defaults where nothing is set.
+            let isWidest = subject == ContextName.default.scope || subject == ContextName.global.scope
+            dump.versions += part.versions
+            dump.configs[subject] = isWidest && part.config == .initial ? nil : part.config
+            dump.modes[subject] = isWidest && part.mode == .readWrite ? nil : part.mode
+        }
+        return dump
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+// A payload is what follows the `SchemaTag` of a key or value, as Confluent's serializers write it.
+
+extension ParsedSchema {
+    /// Avro in its JSON encoding, Protobuf by its JSON mapping, and JSON as it is, without a look at the schema.
+    public func decode(payload: some Collection<UInt8>) throws(SchemaError) -> JSONValue {
+        switch self {
+        case .avro(let schema):
+            guard case .primitive(.bytes) = schema.type.form else { return try schema.decode(payload) }
+            // Serializers leave out the length of a value that is all bytes.
+            return .string(String(String.UnicodeScalarView(payload.map(Unicode.Scalar.init))))
+        case .json: return try JSONValue(parsing: payload)
+        case .protobuf(let schema):
+            let (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: payload)
+            return try schema.decode(payload.dropFirst(byteCount), message: indexes)
+        }
+    }
+
+    /// - Parameter indexes: Which message of a Protobuf schema the value is.
+    /// - Throws: when the value does not fit the schema.
+    public func payload(of value: JSONValue, message indexes: [Int] = [0]) throws(SchemaError) -> [UInt8] {
+        switch self {
+        case .avro(let schema):
+            let bytes = try schema.encode(value)
+            guard case .primitive(.bytes) = schema.type.form, let text = value.stringValue else { return bytes }
+            return Array(bytes.suffix(text.unicodeScalars.count))
+        case .json(let schema):
+            if let flaw = schema.validate(value).first { throw flaw }
+            return Array(value.text.utf8)
+        case .protobuf(let schema):
+            return ProtobufSchema.bytes(ofMessageIndexes: indexes) + (try schema.encode(value, message: indexes))
+        }
+    }
+}
