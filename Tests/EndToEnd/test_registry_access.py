@@ -109,6 +109,17 @@ def test_a_reader_changes_nothing_and_is_told_the_rule_that_it_lacks(secure, ids
     assert billing.status("PUT", "/mode/shop.orders-value", {"mode": "READONLY"}) == 403
 
 
+def test_a_writer_cannot_force_a_schema_past_the_level_of_its_subject(secure):
+    secure.myelin("user", "create", "writer", "--password-file", "-", input="secret of writer\n")
+    secure.myelin("acl", "allow", "--operation", "write", "--user", "writer", "--topic", "shop.notes")
+    writer, path = Caller(secure, "writer"), "/subjects/shop.notes-value/versions"
+    secure.until("the broker knows the writer", lambda: writer.status("POST", path, record("Note")) == 200)
+    breaking = record("Note", ("text", "string"))
+    assert writer.status("POST", path, breaking) == 409
+    assert writer.status("POST", f"{path}?force=true", breaking) == 403
+    assert Caller(secure, "shop").status("POST", f"{path}?force=true", breaking) == 200
+
+
 def test_what_concerns_every_subject_takes_a_right_on_the_cluster(secure):
     shop, root = Caller(secure, "shop"), Caller(secure, "root")
     for path, body in (("/config", {"compatibility": "BACKWARD"}), ("/mode/:.old:", {"mode": "READONLY"}),
