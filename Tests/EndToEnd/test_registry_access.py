@@ -131,7 +131,7 @@ def test_what_concerns_every_subject_takes_a_right_on_the_cluster(secure):
 def test_a_deleted_user_is_refused_though_its_password_was_right_a_moment_ago(secure):
     leaver = Caller(secure, "leaver")
     assert leaver.status("GET", "/subjects") == 200
-    secure.myelin("user", "delete", "leaver", "--yes")
+    secure.myelin("user", "remove", "leaver", "--yes")
     secure.until("the password is refused", lambda: leaver.status("GET", "/subjects") == 401, seconds=10)
 
 
