@@ -153,7 +153,8 @@ let package = Package(
             [
                 "Primitives", "Governance", "ClusterSecurity", "Settings", "SchemaRegistry", "TokenCheck",
                 "WireProtocol",
-                "Transport", "AdminClient", "MyelinClient", "Tables", "HTTPRouting", logging,
+                "Transport", "AdminClient", "MyelinClient", "RecordBatch", "RegistryClient", "Tables", "HTTPRouting",
+                logging,
                 .product(name: "NIOCore", package: "swift-nio"), .product(name: "Mustache", package: "swift-mustache"),
             ] + http + crypto,
             resources: ["Assets", "Snippets", "Templates"].map { .embedInCode("Pages/\($0)") }),
@@ -281,7 +282,7 @@ let package = Package(
             "Portal",
             [
                 "Primitives", "Governance", "WireProtocol", "Transport", "AdminClient", "MyelinClient", "Tables",
-                "TestNode", logging,
+                "SchemaRegistry", "TestNode", logging,
             ] + crypto),
         .testTarget(
             name: "CLITests",

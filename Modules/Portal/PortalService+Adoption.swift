@@ -34,9 +34,10 @@ extension PortalService {
     ) async throws -> [TopicViolation] {
         let environment = try self.environment(environment)
         do {
-            _ = try await store.read {
+            try await store.read {
                 var draft = Draft($0, at: .now)
-                return try draft.updateTopic(name, in: environment.name, edit, by: account)
+                let topic = try draft.updateTopic(name, in: environment.name, edit, by: account)
+                try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
             }
             try await environment.check(edit, of: name)
             return []

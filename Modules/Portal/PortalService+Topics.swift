@@ -16,6 +16,9 @@ struct TopicView: Sendable {
     var access: [TopicAccess] = []
     /// nil while the cluster does not answer, or has no such topic.
     var live: LiveTopic?
+
+    /// Whether the account may change the topic and its schemas.
+    var mayEdit: Bool { role ?? .viewer >= .developer }
 }
 
 /// One page of a list.
@@ -36,11 +39,16 @@ extension PortalService {
         return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
     }
 
-    func topic(_ name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
+    /// What the catalogue knows of a topic, without `live`.
+    func entry(of name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
         let environment = try self.environment(environment)
         try await catalog(name, in: environment)
-        var view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
-        view.live = try? await environment.topic(name, readers: view.role != nil)
+        return try await store.read { try $0.view(of: name, in: environment.name, for: account) }
+    }
+
+    func topic(_ name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
+        var view = try await entry(of: name, in: environment, for: account)
+        view.live = try? await self.environment(environment).topic(name, readers: view.role != nil)
         return view
     }
 
@@ -53,7 +61,10 @@ extension PortalService {
         guard view.showsRecords else {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'")
         }
-        return try await environment.latestRecords(of: view.topic, atMost: count)
+        let records = try await environment.latestRecords(of: view.topic, atMost: count)
+        let display = await RecordDisplay(
+            for: records, of: view.topic, registry: try registry(of: view.topic, for: account))
+        return records.map(display.seen)
     }
 
     /// The result of asking for a new topic.
@@ -108,7 +119,9 @@ extension PortalService {
         try await store.read {
             var draft = Draft($0, at: .now)
             if try draft.find(Tenant.self, tenant) == nil { _ = try draft.createTenant(tenant, by: account) }
-            return try draft.plannedTopic(plan, of: tenant, in: environment.name, by: account)
+            let topic = try draft.plannedTopic(plan, of: tenant, in: environment.name, by: account)
+            try $0.checkDeadLetterTopic(in: plan.settings, of: topic)
+            return topic
         }
     }
 
@@ -117,7 +130,10 @@ extension PortalService {
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
         if edit.partitionCount != nil || !edit.settings.isEmpty {
-            _ = try await store.read { try $0.ownedTopic(name, in: environment.name, for: account, as: .developer) }
+            try await store.read {
+                let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)
+                try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
+            }
             try await environment.check(edit, of: name)
         }
         let topic = try await store.change { try $0.updateTopic(name, in: environment.name, edit, by: account) }
@@ -149,7 +165,7 @@ extension StoredRows {
         }
         var view = TopicView(topic: topic, owner: try find(Tenant.self, topic.tenant))
         view.role = try role(of: account, in: topic.tenant)
-        let access = try all(TopicAccess.self, where: "topic", is: name).filter { $0.environment == environment }
+        let access = try access(to: topic)
         view.showsRecords =
             try view.role != nil
             || access.contains {
@@ -159,7 +175,12 @@ extension StoredRows {
         return view
     }
 
-    private func isMember(_ account: Account, of application: String) throws -> Bool {
-        try role(of: account, in: String(application.prefix { $0 != "." })) != nil
+    func access(to topic: OwnedTopic) throws -> [TopicAccess] {
+        try all(TopicAccess.self, where: "topic", is: topic.name).filter { $0.environment == topic.environment }
+    }
+
+    /// Whether the account belongs to the tenant whose prefix `name` has.
+    func isMember(_ account: Account, of name: String) throws -> Bool {
+        try role(of: account, in: String(name.prefix { $0 != "." })) != nil
     }
 }

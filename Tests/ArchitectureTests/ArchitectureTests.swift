@@ -53,7 +53,7 @@ private let allowed: [String: Set<String>] = [
         "Primitives", "Governance", "ClusterSecurity", "Settings", "SchemaRegistry", "TokenCheck", "WireProtocol",
         "Transport",
         "AdminClient", "MyelinClient", "Tables", "HTTPRouting", "Hummingbird", "HTTPTypes", "NIOCore", "Mustache",
-        "Logging",
+        "Logging", "RecordBatch", "RegistryClient",
         "CryptoExtras", "FoundationEssentials", "Dispatch",
     ],
 ]

@@ -116,6 +116,11 @@ class World:
         """What a path names, with all that it needs."""
         if name == "topic" and path.endswith("/access"):
             return self.foreign_topic
+        if name in ("part", "version"):
+            # The topic gets a schema, so that there is a version to read.
+            topic = self.thing("topic", path, actor)
+            assert self.admin.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'}).status_code == 201
+            return {"part": "value", "version": 1}[name]
         if name == "token":
             account = self.actors[actor] if actor != "anonymous" else self.admin
             return account.post("tokens", {"email": account.email, "password": PASSWORD}).json()["token"].split("_")[1]
@@ -159,6 +164,8 @@ def body_of(document, operation, world):
         body["name"] = f"new{next(numbers)}"
     if reference.endswith("NewAccount"):
         body["email"] = f"new{next(numbers)}@example.com"
+    if "schema" in body:
+        body = {"schema": '"long"'}
     if "oldPassword" in body:
         body["oldPassword"] = "not this one"
     return body
@@ -214,12 +221,14 @@ def test_nothing_is_answered_that_the_document_does_not_say(own_portal, tmp_path
     # So that nobody makes 10,000 partitions.
     own_portal.node.myelin("policy", "set", "sizes", "partitions=1..4")
     topic = account.post(f"tenants/{tenant}/topics", {"name": "orders"}).json()["name"]
+    account.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'})
     (tmp_path / "schemathesis.toml").write_text(f"""
         headers = {{ Authorization = "{account.session.headers['authorization']}" }}
         warnings = false
         [parameters]
         "path.tenant" = "{tenant}"
         "path.topic" = "{topic}"
+        "path.version" = "latest"
         "path.application" = "{new_key(account, tenant)['name']}"
         # What is wrong is their answer.
         [[operations]]

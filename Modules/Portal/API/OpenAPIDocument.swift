@@ -91,8 +91,9 @@ extension Route {
 
     private var parameters: [JSONValue] {
         let steps = path.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0.dropFirst().dropLast()) }
-        var parameters: [JSONValue] = steps.map {
-            ["name": .string($0), "in": "path", "required": true, "schema": ["type": "string", "minLength": 1]]
+        var parameters: [JSONValue] = steps.map { step in
+            let rule: JSONValue = step == "part" ? ["enum": .array(RecordPart.words)] : ["minLength": 1]
+            return ["name": .string(step), "in": "path", "required": true, "schema": rule.adding(["type": "string"])]
         }
         parameters += query.map {
             ["name": .string($0.name), "in": "query", "description": .string($0.meaning), "schema": $0.schema]

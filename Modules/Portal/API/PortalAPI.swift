@@ -25,7 +25,7 @@ struct PortalAPI: Sendable {
 
     /// All that the API does.
     var routes: [Route] {
-        accountRoutes + tenantRoutes + applicationRoutes + topicRoutes + requestRoutes + documentRoutes
+        accountRoutes + tenantRoutes + applicationRoutes + topicRoutes + schemaRoutes + requestRoutes + documentRoutes
     }
 
     private var documentRoutes: [Route] {

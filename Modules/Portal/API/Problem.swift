@@ -6,6 +6,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import MyelinClient
 internal import NIOCore
+internal import SchemaRegistry
 internal import Tables
 internal import Transport
 internal import WireProtocol
@@ -87,6 +88,10 @@ extension Problem {
                 .unprocessableContent, "another request was sent with this Idempotency-Key: take a new one for each")
         case let trouble as ClusterTrouble:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case let refusal as RegistryRefusal where refusal.status == 404: self.init(.notFound, refusal.message)
+        case let refusal as RegistryRefusal where refusal.status >= 500:
+            self.init(
+                .serviceUnavailable, "the schema registry cannot answer now: \(refusal)", headers: ["retry-after": "5"])
         case let trouble as TableError:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
         case let error as RPCError where error.isRetryable || error.code == .deadlineExceeded:

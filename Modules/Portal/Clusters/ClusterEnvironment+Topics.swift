@@ -96,9 +96,10 @@ extension OwnedTopic: Provisionable {
     /// Creates the topic, updates it if it exists already, or deletes it, according to the row's state.
     func apply(to environment: ClusterEnvironment) async throws {
         guard state != .removing else {
-            return try await environment.ignoring(.notFound) { () async throws(RPCError) in
+            try await environment.ignoring(.notFound) { () async throws(RPCError) in
                 for outcome in try await environment.admin.deleteTopics([name]) { _ = try outcome.checked() }
             }
+            return try await environment.deleteSubjects(of: name)
         }
         do throws(RPCError) {
             try await environment.create(self, ignoresPolicies: exception != nil)

@@ -41,6 +41,9 @@ struct FormField: Sendable {
     /// The type of the `input`; nil for another element.
     var input: String? = "text"
     var isLong = false
+    var rowCount = 3
+    /// Whether a long field holds source text: monospaced, and without spell check.
+    var isCode = false
     var isChoice = false
     var options: [Option] = []
     var isOptional = false

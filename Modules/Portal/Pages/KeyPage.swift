@@ -11,6 +11,7 @@ private struct KeyView: Sendable {
 
     let heading, application: String
     let settings: [Setting]
+    let registryURL: String?
     let trust: String?
     let trustHref: String
     let snippets: [Snippets]
@@ -46,7 +47,8 @@ extension PortalPages {
         let view = KeyView(
             heading: heading, application: application.user,
             settings: Self.settings.compactMap { name in config[name].map { KeyView.Setting(setting: name, set: $0) } },
-            trust: client.trust, trustHref: "data:application/x-pem-file,\((client.trust ?? "").formEncoded)",
+            registryURL: await environment.registryURL(), trust: client.trust,
+            trustHref: "data:application/x-pem-file,\((client.trust ?? "").formEncoded)",
             snippets: snippets, nextHref: topicHref ?? "/topics/new",
             nextText: topic.map { "Go to \($0)" } ?? "Make a topic for its events")
         return .page(PageView(heading, at: awaited == nil ? .applications : .home, "key", view))

@@ -19,6 +19,7 @@ struct PortalPages: Sendable {
         routes.get("/", showHome)
         addStart(to: routes)
         addTopics(to: routes)
+        addSchemas(to: routes)
         addApplications(to: routes)
         addRequests(to: routes)
         addTeams(to: routes)

@@ -69,7 +69,7 @@ extension PortalPages {
     func topicEditForm(_ visit: Visit) async throws -> FormView {
         let view = try await service.topic(try visit.part("topic"), in: visit.environment, for: visit.account)
         let topic = view.topic
-        guard view.role ?? .viewer >= .developer else {
+        guard view.mayEdit else {
             throw TenancyRefusal.forbidden(needs: "the role 'developer' in tenant '\(topic.tenant)'")
         }
         var about = FormField.text(

@@ -37,6 +37,7 @@ private struct TopicPage: Sendable {
     /// Why the cluster does not match the topic's row yet.
     var trouble: String?
     var facts: [Fact] = []
+    var schemas = SchemaPanel()
     /// Whether the account is a member of the owner, and so may see the topic's readers.
     let isOurs: Bool
     var readers: [Reader] = []
@@ -66,12 +67,13 @@ extension PortalPages {
         let name = try visit.part("topic")
         let view = try await service.topic(name, in: visit.environment, for: visit.account)
         let topic = view.topic
+        async let schemas = schemaPanel(of: view, for: visit.account)
         var page = TopicPage(
             topic: topic.name, about: topic.description, owner: topic.tenant,
             ownerHref: view.role == nil ? nil : "/teams/\(topic.tenant)",
             contact: view.owner.flatMap { $0.contact.isEmpty ? nil : $0.contact }, tags: tags(topic),
             isOurs: view.role != nil)
-        if view.role ?? .viewer >= .developer, !topic.tenant.isEmpty {
+        if view.mayEdit, !topic.tenant.isEmpty {
             page.editHref = href("/topics/\(topic.name)/edit", in: topic.environment)
         }
         if view.role == nil, !topic.tenant.isEmpty {
@@ -100,6 +102,7 @@ extension PortalPages {
             page.noRecords = "You see them once a program of yours may read the topic."
         }
         page.snippets = try await snippets(for: view, visit)
+        page.schemas = await schemas
         return .page(PageView(topic.name, at: .topics, "topic", page))
     }
 
@@ -118,7 +121,7 @@ extension PortalPages {
         return [
             ActionView(
                 csrf: csrf, does: "Delete the topic",
-                consequence: "All its events are gone for everybody, and nobody can bring them back.",
+                consequence: "All its events and schemas are gone for everybody, and nobody can bring them back.",
                 button: "Delete \(topic.name)", href: href("/topics/\(topic.name)/delete", in: topic.environment),
                 isDanger: true)
         ]

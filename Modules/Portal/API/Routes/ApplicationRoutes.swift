@@ -35,7 +35,7 @@ extension PortalAPI {
     private func createApplication(_ call: Call, _ new: NewApplication) async throws -> Created<ApplicationKey> {
         let (application, config) = try await call.service.createApplication(
             new.name, of: call.path("tenant"), in: new.environment, by: call.account)
-        return Created(ApplicationKey(application, config))
+        return Created(try await key(of: application, config))
     }
 
     private func application(_ call: Call) async throws -> OK<ApplicationView> {
@@ -53,8 +53,15 @@ extension PortalAPI {
     private func rotateKey(_ call: Call) async throws -> Created<ApplicationKey> {
         let (name, environment) = (try call.path("application"), call.query(.environment))
         let config = try await service.rotateKey(of: name, in: environment, by: call.account)
-        return Created(
-            ApplicationKey(try await service.application(name, in: environment, for: call.account), config))
+        return Created(try await key(of: service.application(name, in: environment, for: call.account), config))
+    }
+
+    private func key(of application: ClientApplication, _ config: [String: String]) async throws -> ApplicationKey {
+        let registry = try await service.environment(application.environment).registryURL().map {
+            ["url": $0, "basic.auth.user.info": "\(application.user):\(config["sasl.password"] ?? "")"]
+        }
+        return ApplicationKey(
+            name: application.user, principal: application.principal, clientConfig: config, registryConfig: registry)
     }
 
     private func revokeKey(_ call: Call) async throws -> Done {
@@ -75,18 +82,14 @@ private struct ApplicationKey: APIBody {
     var name, principal: String
     /// What a Kafka client needs, by Kafka's names.
     var clientConfig: [String: String]
+    /// What a client of the schema registry needs. It is separate because Kafka clients refuse unknown settings.
+    var registryConfig: [String: String]?
     static let example = ApplicationKey(
         name: "payments.billing", principal: "User:payments.billing",
         clientConfig: [
             "bootstrap.servers": "127.0.0.1:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512",
             "sasl.username": "payments.billing", "sasl.password": "…", "ssl.ca.pem": "…",
-        ])
-}
-
-extension ApplicationKey {
-    fileprivate init(_ application: ClientApplication, _ clientConfig: [String: String]) {
-        self.init(name: application.user, principal: application.principal, clientConfig: clientConfig)
-    }
+        ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"])
 }
 
 private struct ApplicationView: APIBody {
