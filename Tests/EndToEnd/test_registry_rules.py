@@ -70,8 +70,9 @@ def test_serializers_carry_out_stored_rules_on_tagged_fields(node, topic, call, 
         write, read = ProtobufSerializer(make, client, conf), ProtobufDeserializer(make, schema_registry_client=client)
 
     assert read(write(make(name="Ada", ssn="123-45-6789"), context), context) == make(name="Ada", ssn="***")
-    with pytest.raises(SerializationError, match="named"):
+    with pytest.raises(SerializationError) as refusal:
         write(make(name="", ssn="123-45-6789"), context)
+    assert NAMED["expr"] in str(refusal.value.__cause__)
 
 
 @pytest.mark.parametrize("kind", SCHEMAS)
