@@ -6,11 +6,14 @@ extension BatchHeader {
     /// When compaction may drop the batch's tombstones or marker (KIP-534); nil until a compaction pass sets it.
     public var deleteHorizon: Timestamp? { attributes & Self.deleteHorizonBit == 0 ? nil : baseTimestamp }
 
-    /// Whether the batch has no records. Compaction leaves such a batch to preserve offsets and a producer's sequence.
+    /// Whether the batch has no records. Such a batch preserves offsets and a producer's sequence.
     public var isEmpty: Bool { recordCount == 0 }
 
+    /// Whether compaction removed all records. A batch whose records all became dead letters keeps a base timestamp.
+    public var isCompactedAway: Bool { isEmpty && baseTimestamp == .none }
+
     /// Whether the batch has neither records nor a producer, and only covers the offsets of removed batches.
-    public var isFiller: Bool { isEmpty && !hasProducer && !isControl }
+    public var isFiller: Bool { isCompactedAway && !hasProducer && !isControl }
 }
 
 /// Rebuilds a stored batch from a subset of its records.

@@ -77,6 +77,11 @@ extension PartitionLog {
         return Appended(baseOffset: header.baseOffset, lastOffset: header.lastOffset, isDuplicate: false)
     }
 
+    /// Whether `append` would take the batch for a producer's retry of one that the log has already.
+    public func contains(_ header: BatchHeader) -> Bool {
+        header.hasProducer && (try? producers.check(header, logStart: logStartOffset)) != nil
+    }
+
     /// Whether `writeStaged` has something to do.
     public var hasStaged: Bool { !staging.entries.isEmpty }
 

@@ -90,7 +90,9 @@ extension PartitionLog {
             try checkReadable(start)
             let place = try place(of: start, inSegment: number, on: disk)
             let header = try header(at: place.position, inSegment: number, on: disk)
-            if header.nextOffset <= limit, !header.isControl { largest = max(largest, header.maxTimestamp) }
+            if header.nextOffset <= limit, !header.isControl, !header.isEmpty {
+                largest = max(largest, header.maxTimestamp)
+            }
             start = header.nextOffset
             recent.noteCursor(
                 .init(

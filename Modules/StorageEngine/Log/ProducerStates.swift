@@ -197,7 +197,7 @@ struct ProducerStates: Sendable {
         } else {
             if header.hasSequence { state.add(ProducerState.Entry(header, at: baseOffset, wroteAt: time)) }
             // A batch emptied by compaction only carries the sequence; its transaction ended long ago.
-            if header.isTransactional, header.recordCount > 0, state.transactionStart == nil {
+            if header.isTransactional, !header.isCompactedAway, state.transactionStart == nil {
                 state.transactionStart = baseOffset
                 transactions.begin(header.producerID, at: baseOffset)
             }

@@ -244,6 +244,17 @@ struct LogTransactionTests {
         #expect(EndTransactionMarker(try #require(try fixture.batches().last))?.outcome == .aborted)
     }
 
+    @Test("a batch whose records all became dead letters opens its transaction; one that compaction emptied does not")
+    func emptyBatches() throws {
+        var fixture = try LogFixture()
+        try fixture.write(.emptied(transactionalBatch(count: 2, producer: 1, sequence: 0).header))
+        let sent = transactionalBatch(count: 2, producer: 2, sequence: 0)
+        let valid = try BatchValidator().validate(sent.bytes, rules: .standard)
+        try fixture.write(valid.removingRecords(at: [0, 1], using: Decompressor(), Compressor()).batch)
+        #expect(fixture.log.openTransactions.map(\.producerID.rawValue) == [2])
+        #expect(fixture.log.contains(sent.header) && fixture.log.logEndOffset == Offset(4))
+    }
+
     @Test("truncation brings back the transactions that were open there", arguments: 1...4)
     func truncation(seed: UInt64) throws {
         var random = Entropy(seed: seed)
