@@ -273,6 +273,7 @@ let package = Package(
                 "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Settings", "Metadata",
                 "Groups",
                 "ClusterSecurity", "Transport", "Telemetry", "ControllerNode", "AdminClient", "TestNode", "Simulation",
+                "SchemaRegistry",
             ]),
         tests("AdminClient", ["Primitives", "WireProtocol", "Transport"]),
         tests(

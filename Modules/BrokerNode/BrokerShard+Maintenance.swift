@@ -314,6 +314,7 @@ extension BrokerShard {
         }
         replicator.close()
         peerCalls = nil
+        schemaAdmission = nil
         (controllerPort as? ControllerClient)?.close()
         controller = nil
         controllerPort = nil

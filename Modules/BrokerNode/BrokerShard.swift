@@ -49,6 +49,8 @@ package final class BrokerShard {
     var transactions: [PartitionIndex: TransactionCoordinatorDriver] = [:]
     /// Calls to other brokers, for coordinators and leaders of transactions; none in a node without RPC.
     var peerCalls: PeerCalls?
+    /// Checks records against their schemas; none in a node without threads.
+    var schemaAdmission: SchemaAdmission?
     var sessions: FetchSessions
     var directory = DirectoryHealth.healthy
     /// Folders that are renamed and not removed yet.

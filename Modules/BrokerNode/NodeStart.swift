@@ -104,6 +104,7 @@ struct NodeStart: Sendable {
                 shards.loops[index].onRoundEnd { shards[index].endRound() }
                 let hello = Hello.node(identity.id, role: .broker, clusterID: identity.clusterID, wants: .broker)
                 shard.logins = logins
+                shard.schemaAdmission = SchemaAdmission(shard: shard, shards: shards)
                 shard.peerCalls = PeerCalls(loop: shards.loops[index], hello: hello)
                 shard.replicator.links = RPCReplicaLinks(loop: shards.loops[index], hello: hello) { event in
                     shards[index].replicator.happened(event)

@@ -118,6 +118,8 @@ package final class Partition {
     private var watchers: [(id: UInt64, readsCommitted: Bool, wake: () -> Void)] = []
     /// What the coordinators of producers were asked, and have not answered, about transactions that begin here.
     var verifications: [ProducerID: PendingVerification] = [:]
+    /// Present from the first batch that was checked against a schema.
+    var schemaChecks: SchemaChecks?
     private var isSynchronizing = false
     /// The shard synchronizes it soon, though nobody waits for that.
     var isSweepDue = false

@@ -25,6 +25,8 @@ struct PartitionSettings: Sendable {
     var deletes: Bool
     /// Clients may not write to it.
     var isInternal: Bool
+    /// nil: records are not checked against schemas.
+    var schemas: SchemaSettings?
 
     init(_ configs: EffectiveConfigs, topic: String) {
         batchBytesMax = min(configs[.batchBytesMax, of: topic], Int(batchByteCountLimit))
@@ -40,6 +42,7 @@ struct PartitionSettings: Sendable {
         compacts = policy.compacts
         deletes = policy.deletes
         isInternal = InternalTopic.isInternal(topic)
+        schemas = SchemaSettings(configs, topic: topic)
         log.segmentByteCountMax = Int64(configs[.segmentBytes, of: topic])
         log.segmentMilliseconds = Int64(configs[.segmentMilliseconds, of: topic])
         log.indexIntervalByteCount = configs[.indexIntervalBytes, of: topic]

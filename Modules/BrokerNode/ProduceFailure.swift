@@ -15,6 +15,10 @@ enum ProduceFailure: Error, Sendable {
     /// Not exactly one batch, or bytes that are none.
     case malformed(DecodeError)
     case invalid(BatchRefusal)
+    /// Records fail the topic's schema validation. Nothing was written.
+    case invalidRecords(InvalidRecords)
+    /// Why schema validation could not finish. Nothing was written, and the producer should try again.
+    case validationUndecided(String)
     /// Part of a transaction, without the transactional id that would tell whose.
     case noTransactionalID
     /// Only brokers write control batches.
@@ -44,9 +48,9 @@ extension ProduceFailure {
         switch self {
         case .timedOut: .timedOut
         case .unknownPartition, .unknownTopicID, .partitionGone, .notLeader, .shuttingDown: .leadershipLost
-        case .notEnoughReplicas: .notEnoughReplicas
+        case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
         case .invalid, .malformed, .invalidAcks, .unauthorized, .noTransactionalID, .controlBatch, .coordinator,
-            .internalTopic:
+            .internalTopic, .invalidRecords:
             .recordsTooLarge
         case .refused, .storage, .directory: .storageFailed
         }

@@ -52,6 +52,7 @@ extension SettingDefinition {
             case .principals: SuperUsers.read(text) != nil
             case .principalMapping: PrincipalMapping.read(text) != nil
             case .topicName: text.isEmpty || TopicName.problem(of: text) == nil
+            case .applicationTopicName: text.isEmpty || TopicName.problem(of: text) == nil && !text.hasPrefix("_")
             default: true
             }
         guard isAllowed else { throw notAllowed(value) }

@@ -46,6 +46,8 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case principalMapping
     /// Text made like the name of a topic, or nothing.
     case topicName
+    /// The same, but not beginning with `_`, as the topics of the cluster, the registry and the portal do.
+    case applicationTopicName
 }
 
 /// What a number counts.
@@ -176,6 +178,7 @@ extension AllowedValues: CustomStringConvertible {
         case .namedTexts: "NAME=VALUE, separated by commas"
         case .principals: "User:NAME or Role:NAME, separated by semicolons"
         case .topicName: "at most \(TopicName.byteCountMax) letters, digits, '.', '_' and '-'"
+        case .applicationTopicName: "the name of a topic that does not begin with '_'"
         case .principalMapping: "DEFAULT or RULE:pattern/replacement/[LU], separated by commas"
         }
     }

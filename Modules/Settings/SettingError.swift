@@ -14,6 +14,8 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     case notAList(name: String)
     /// The setting must have a value and has none.
     case missing(name: String)
+    /// Brokers of an older version may still be running, and would ignore the setting.
+    case levelTooLow(name: String, level: Int16, needed: Int16)
 }
 
 extension SettingError: CustomStringConvertible {
@@ -27,6 +29,9 @@ extension SettingError: CustomStringConvertible {
         case .readOnly(let name): "\(name) is read at start only; set it in the configuration file and restart"
         case .notAList(let name): "\(name) is not a list: it can be set or removed, not appended to or subtracted from"
         case .missing(let name): "\(name) must be set"
+        case .levelTooLow(let name, let level, let needed):
+            "\(name) needs level \(needed) of myelin.metadata, and the cluster has level \(level): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version"
         }
     }
 }

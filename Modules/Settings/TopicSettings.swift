@@ -3,7 +3,7 @@
 /// Settings of topics. One with a broker setting behind it has no default of its own.
 let topicSettings: [SettingDefinition] =
     topicSizeSettings + topicTimeSettings + topicContentSettings + topicCompactionSettings
-    + topicUnusedSettings
+    + schemaValidationSettings + topicUnusedSettings
 
 private let topicSizeSettings: [SettingDefinition] = [
     SettingDefinition(

@@ -50,7 +50,8 @@ struct SettingsTableTests {
             remote.log.copy.disable remote.log.delete.on.disable remote.storage.enable retention.bytes retention.ms
             segment.bytes segment.index.bytes segment.jitter.ms segment.ms unclean.leader.election.enable
             """.split(whereSeparator: \.isWhitespace).map(String.init)
-        #expect(SettingsTable.topic.definitions.map(\.name) == (names + ["myelin.owner", "write.caching"]).sorted())
+        let others = ["myelin.owner", "write.caching"] + schemaValidationSettings.map(\.name)
+        #expect(SettingsTable.topic.definitions.map(\.name) == (names + others).sorted())
     }
 
     @Test("environment variables are distinct, and ours do not say the prefix twice")

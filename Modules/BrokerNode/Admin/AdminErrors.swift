@@ -135,6 +135,7 @@ extension RPCError {
             case .malformed(let name, _, _), .notAllowed(let name, _, _), .notAList(let name), .missing(let name):
                 "'myelin config explain \(name)' tells what it takes."
             case .readOnly: "Change it where the node is started, and restart the node."
+            case .levelTooLow: "'myelin cluster features' shows the levels."
             }
         self.init(kafka: .invalidConfig, error.description, remedy: remedy)
     }

@@ -28,6 +28,7 @@ extension AdminService {
         service.raw(Replicas.push) { [shards] call in PushCall.begin(call, shards: shards) }
         service.raw(Replicas.fetchLog) { [shards] call in FetchLogCall.begin(call, shards: shards) }
         service.raw(Replicas.keepAudit) { [shards] call in KeepAuditCall.begin(call, shards: shards) }
+        service.raw(Replicas.appendDeadLetters) { [shards] call in shards[call.loop.index].appendDeadLetters(call) }
         registerTransactions(in: &service)
         return service
     }

@@ -62,7 +62,8 @@ extension BrokerShard {
             resolved: resolved, bytes: partition.records, acks: RequiredAcks(rawValue: request.acks),
             expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
             timeoutMilliseconds: Int64(max(0, request.timeoutMs)), transactionalID: request.transactionalID,
-            version: context.version)
+            version: context.version, client: authorizer == nil ? nil : context.connection.client,
+            requestRate: context.rates?.request)
     }
 
     private func resolve(
@@ -150,11 +151,10 @@ extension BrokerShard {
             }
             if version >= 8 {
                 response.errorMessage = failure.message
-                response.recordErrors = failure.recordIndexes.enumerated().map { place, index in
+                response.recordErrors = failure.recordErrors.map { index, reason in
                     var record = ProduceResponse.BatchIndexAndErrorMessage()
                     record.batchIndex = Int32(index)
-                    // Clients show it with the record. A few are enough: the answer is not to outgrow the request.
-                    record.batchIndexErrorMessage = place < 3 ? failure.message : nil
+                    record.batchIndexErrorMessage = reason
                     return record
                 }
             }
@@ -186,6 +186,10 @@ struct ProducedRecords: Sendable {
     let transactionalID: String?
     /// Of the request.
     let version: Int16
+    /// The producer, whose rights count for dead letters; nil where access is not controlled.
+    let client: ClientIdentity?
+    /// The producer's quota of processing time, which schema validation is charged to.
+    let requestRate: SharedRate?
 }
 
 extension BrokerShard {
@@ -212,10 +216,26 @@ extension BrokerShard {
             let terms = AppendTerms(
                 acks: acks, deadline: now.advanced(byMilliseconds: records.timeoutMilliseconds),
                 expectedEnd: records.expectedEnd)
-            // One look at the attributes: whoever uses no transactions pays for no more.
-            guard valid.header.isOrdinary else {
-                return appendTransactional(valid, records, in: partition, terms, reply: reply)
+            // Batches may still be waiting after validation was turned off, and later ones must not overtake them.
+            if partition.settings.schemas != nil || partition.schemaChecks != nil, let schemaAdmission {
+                return schemaAdmission.admit(valid, records, in: partition, terms, reply: reply)
             }
+            appendValid(valid, records, in: partition, terms, at: wall, reply: reply)
+        } catch {
+            reply(.failure(.invalid(error)))
+        }
+    }
+
+    /// Stages a batch that has passed all checks of its records.
+    func appendValid(
+        _ valid: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
+        at wall: Timestamp, reply: @escaping ProduceReply
+    ) {
+        // A producer without transactions pays only for this look at the attributes.
+        guard valid.header.isOrdinary else {
+            return appendTransactional(valid, records, in: partition, terms, reply: reply)
+        }
+        do throws(BatchRefusal) {
             try stage(valid, in: partition, terms, at: wall, reply: reply)
         } catch {
             reply(.failure(.invalid(error)))
@@ -238,7 +258,7 @@ extension BrokerShard {
     ) throws(BatchRefusal) {
         let settings = partition.settings
         var batch = valid.batch
-        if let codec = settings.storedCodec, codec != batch.header.codec {
+        if let codec = settings.storedCodec, codec != batch.header.codec, !batch.header.isEmpty {
             guard codec != .none || valid.recordsByteCount <= settings.batchBytesMax else {
                 throw .tooLarge(byteCount: valid.recordsByteCount, byteCountMax: settings.batchBytesMax)
             }

@@ -24,14 +24,15 @@ extension ProduceFailure {
         case .malformed: .corruptMessage
         case .invalid(let refusal): refusal.kafkaCode
         case .noTransactionalID: .transactionalIDAuthorizationFailed
-        case .controlBatch: .invalidRecord
+        case .controlBatch, .invalidRecords: .invalidRecord
         case .coordinator(let code): code
         case .internalTopic: .invalidTopicException
         case .refused(let refusal): refusal.kafkaCode
         case .storage, .directory: .kafkaStorageError
         case .timedOut: .requestTimedOut
         case .notLeader, .shuttingDown: .notLeaderOrFollower
-        case .notEnoughReplicas: .notEnoughReplicas
+        // Every client retries this code, and knows that nothing was written.
+        case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
         }
     }
 
@@ -39,6 +40,8 @@ extension ProduceFailure {
     var message: String? {
         switch self {
         case .invalid(let refusal): refusal.message
+        case .invalidRecords(let invalid): invalid.message
+        case .validationUndecided(let reason): reason
         case .noTransactionalID: "the batch is part of a transaction, and the request names no transactional id"
         case .controlBatch: "only brokers write control batches"
         case .internalTopic: "only the broker writes to this topic"
@@ -54,10 +57,12 @@ extension ProduceFailure {
     }
 
     /// The records at fault, counted from 0 in their batch (KIP-467); none where the batch as a whole is.
-    var recordIndexes: [Int] {
+    var recordErrors: [(index: Int, reason: String?)] {
         switch self {
-        case .invalid(.malformedRecord(_, let index, _)): [index]
-        case .invalid(.refusedRecords(let indexes, _)): indexes
+        case .invalid(.malformedRecord(_, let index, _)): [(index, message)]
+        // Clients show the reason with the record. A few are enough: the answer is not to outgrow the request.
+        case .invalid(.refusedRecords(let indexes, _)): indexes.enumerated().map { ($1, $0 < 3 ? message : nil) }
+        case .invalidRecords(let invalid): invalid.entries
         default: []
         }
     }

@@ -23,6 +23,8 @@ struct ShardMetrics: Sendable {
     var readSendfileByteCount: UInt64 = 0
     var readColdByteCount: UInt64 = 0
     var waitingFetchCount = 0
+    /// Bytes of the batches that wait for schema validation.
+    var validatingByteCount = 0
     /// Answers that made a client wait, and for how long, by quota in the order of `QuotaKey.allCases`.
     private(set) var throttledCounts = [UInt64](repeating: 0, count: QuotaKey.allCases.count)
     private(set) var throttledNanoseconds = [Int64](repeating: 0, count: QuotaKey.allCases.count)

@@ -4,6 +4,7 @@ internal import ClusterSecurity
 internal import Groups
 internal import KafkaProtocol
 internal import Primitives
+internal import SchemaRegistry
 internal import StorageEngine
 internal import Telemetry
 internal import Transactions
@@ -45,6 +46,7 @@ extension ShardNumbers {
             guard let name = ErrorPlace.names[code] else { continue }
             set.add(Int64(count), to: MetricCatalogue.rejectedBatches, name)
         }
+        set.add(Int64(metrics.validatingByteCount), to: MetricCatalogue.validatingBytes)
         set.add(Int64(fetchSessionCount), to: MetricCatalogue.fetchSessions)
         set.add(Int64(metrics.waitingFetchCount), to: MetricCatalogue.waitingFetches)
     }
@@ -140,6 +142,10 @@ extension PartitionNumbers {
         set.add(Int64(appendedByteCount), to: MetricCatalogue.producedBytes, topic)
         set.add(Int64(appendedRecordCount), to: MetricCatalogue.producedRecords, topic)
         set.add(Int64(appendedBatchCount), to: MetricCatalogue.producedBatches, topic)
+        for (key, count) in invalidRecordCounts {
+            let outcome = key.isDeadLetter ? "dead_letter" : "refused"
+            set.add(Int64(count), to: MetricCatalogue.invalidRecords, topic, key.kind.rawValue, outcome)
+        }
     }
 }
 

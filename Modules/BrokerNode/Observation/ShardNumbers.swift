@@ -50,6 +50,7 @@ struct PartitionNumbers: Sendable {
     let appendedRecordCount: UInt64
     let appendedBatchCount: UInt64
     let fetchedByteCount: UInt64
+    let invalidRecordCounts: [SchemaChecks.Count: Int]
     let damages: [LogDamage.Evidence]
     let status: PartitionStatus
     /// Nil when its topic is not compacted.
@@ -69,6 +70,7 @@ struct PartitionNumbers: Sendable {
         appendedRecordCount = partition.appendedRecordCount
         appendedBatchCount = partition.appendedBatchCount
         fetchedByteCount = partition.fetchedByteCount
+        invalidRecordCounts = partition.schemaChecks?.counts ?? [:]
         damages = partition.log.damages.map(\.evidence)
     }
 }

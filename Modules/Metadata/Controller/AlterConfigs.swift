@@ -226,6 +226,7 @@ extension ControllerState {
             guard let operand = change.value, change.operation != .delete else {
                 return current == nil ? nil : .configRemoved(resource, name: change.name)
             }
+            try image.checkLevel(forSetting: change.name)
             let value = try value(of: definition, after: change.operation, operand, on: resource)
             return value == current ? nil : .configSet(resource, name: change.name, value: value)
         } catch {

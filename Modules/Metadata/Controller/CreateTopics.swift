@@ -236,6 +236,7 @@ struct TopicPlan {
             }
             do throws(SettingError) {
                 let definition = try SettingsTable.topic.definition(of: config.name)
+                try state.image.checkLevel(forSetting: config.name)
                 checked.append((config.name, try definition.checked(value)))
             } catch {
                 throw .config(error)

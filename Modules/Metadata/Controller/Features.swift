@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
+internal import HashTreeCollections
 public import Consensus
 public import Primitives
 internal import Settings
@@ -11,9 +12,9 @@ public enum Features {
     ///
     /// Level 1 is a cluster of one broker. Level 2 adds what several need: fenced registrations, eligible leaders,
     /// reassignments, draining, losses. Level 3 adds client quotas and subscriptions to metrics of clients. Level 4 adds
-    /// credentials, roles and access rules. Level 5 adds policies of topics. A level goes back while none of the facts
-    /// that it adds is there.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 5)
+    /// credentials, roles and access rules. Level 5 adds policies of topics. Level 6 adds the settings of schema
+    /// validation. A level goes back while none of the facts that it adds is there.
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 6)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -22,6 +23,8 @@ public enum Features {
     static let securityLevel: Int16 = 4
     /// From this level of `metadata` on there may be policies of topics.
     static let policyLevel: Int16 = 5
+    /// From this level of `metadata` on every broker enforces the settings of schema validation.
+    static let validationLevel: Int16 = 6
 
     /// How clients take part in transactions (KIP-890). Level 2: Produce adds partitions by itself, and every end of a
     /// transaction raises the producer's epoch. Clients look for it; brokers serve those that do not as well.
@@ -47,8 +50,22 @@ extension MetadataImage {
     /// Whether policies of topics may be written.
     var allowsPolicies: Bool { featureLevel(Features.metadata.name) >= Features.policyLevel }
 
+    /// Refuses a setting of topics that a broker of the cluster might not enforce.
+    func checkLevel(forSetting name: String) throws(SettingError) {
+        let level = featureLevel(Features.metadata.name)
+        guard level < Features.validationLevel, schemaValidationSettings.contains(where: { $0.name == name }) else {
+            return
+        }
+        throw .levelTooLow(name: name, level: level, needed: Features.validationLevel)
+    }
+
+    private var hasValidationSettings: Bool {
+        configs.values.contains { entries in schemaValidationSettings.contains { entries[$0.name] != nil } }
+    }
+
     /// Whether there is anything that a metadata level cannot say.
     fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.validationLevel, hasValidationSettings { return true }
         if level < Features.policyLevel, !policies.isEmpty { return true }
         if level < Features.securityLevel, !security.isEmpty { return true }
         if level < Features.quotaLevel, quotaEntityCount > 0 || !clientMetricsSubscriptions().isEmpty { return true }

@@ -20,6 +20,8 @@ public struct JSONSchema: Schema {
         usesUnevaluated = reader.usesUnevaluated
     }
 
+    var title: String? { document["title"]?.stringValue }
+
     /// The text without white space: the order of keys is a part of what a schema is.
     public var canonicalText: String { document.text }
 

@@ -82,6 +82,12 @@ public enum MetricCatalogue {
         "myelin_produced_batches_total", .counter, .one, ["topic"], help: "Record batches appended for producers.")
     public static let rejectedBatches = Metric(
         "myelin_rejected_batches_total", .counter, .one, ["error"], help: "Record batches refused, by error code.")
+    public static let invalidRecords = Metric(
+        "myelin_schema_invalid_records_total", .counter, .one, ["topic", "error", "outcome"],
+        help: "Records that failed schema validation, by what was wrong and by outcome: refused, dead_letter.")
+    public static let validatingBytes = Metric(
+        "myelin_schema_validation_waiting_bytes", .gauge, .bytes,
+        help: "Bytes of batches that wait for schema validation or for their dead letters to be stored.")
     public static let fetchedBytes = Metric(
         "myelin_fetched_bytes_total", .counter, .bytes, ["topic"],
         help: "Bytes of record batches read for fetches; what a long poll reads again counts again.")
@@ -321,7 +327,7 @@ public enum MetricCatalogue {
         throttledRequests,
         throttleTime,
         mutedConnections, clientMetric, clientInstances, clientPushes, clientPushBytes, producedRecords, producedBytes,
-        producedBatches, rejectedBatches, fetchedBytes,
+        producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
         fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
         logDirectoryFreeBytes, logDirectoryStrayBytes,
         syncDuration, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,

@@ -9,13 +9,18 @@ public enum Replicas {
     public static let fetchLog = UnaryMethod<FetchLogRequest, FetchLogResponse>(0x0202, "FetchLog")
     /// Records for `__audit`, to its leader.
     public static let keepAudit = UnaryMethod<KeepAuditRequest, KeepAuditResponse>(0x0203, "KeepAudit")
+    /// Records that failed schema validation, to the leader of their dead-letter topic.
+    public static let appendDeadLetters = UnaryMethod<AppendDeadLettersRequest, AppendDeadLettersResponse>(
+        0x0204, "AppendDeadLetters")
 
     /// Batches in one frame, unless the first batch alone is larger: small enough that another partition's news is not
     /// kept waiting, large enough that headers do not count.
     public static let frameByteCountMax = 1 << 20
 
     /// Every method above, ascending by id.
-    public static let methods: [MethodDescriptor] = [push.descriptor, fetchLog.descriptor, keepAudit.descriptor]
+    public static let methods: [MethodDescriptor] = [
+        push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
+    ]
 }
 
 extension Catalogue {
@@ -25,6 +30,7 @@ extension Catalogue {
         catalogue.add(Replicas.push)
         catalogue.add(Replicas.fetchLog)
         catalogue.add(Replicas.keepAudit)
+        catalogue.add(Replicas.appendDeadLetters)
         return catalogue
     }
 }

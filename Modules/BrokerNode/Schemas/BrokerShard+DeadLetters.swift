@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import StorageEngine
+internal import Transport
+internal import WireProtocol
+
+/// Why a dead-letter topic did not acknowledge records.
+struct DeadLetterFailure: Error, Sendable {
+    /// Completes "the dead-letter topic 'name' …".
+    var reason: String
+    var isRetriable = false
+    var topic = ""
+
+    func produceFailure(for invalid: InvalidRecords) -> ProduceFailure {
+        let problem = "the dead-letter topic '\(topic)' \(reason)"
+        guard !isRetriable else { return .validationUndecided(problem) }
+        var invalid = invalid
+        invalid.deadLetterProblem = problem
+        return .invalidRecords(invalid)
+    }
+}
+
+extension BrokerShard {
+    /// How long one batch of dead letters may wait for the replicas of its partition.
+    private static let deadLetterMilliseconds: Int64 = 5_000
+    /// A batch has to fit into one message between brokers, which has at most 4 MiB.
+    private static let deadLetterByteCountMax = 4_000_000
+
+    /// Writes batches to a dead-letter topic, one after the other, on whichever broker leads their partition.
+    ///
+    /// - Parameters:
+    ///   - source: The partition that did not accept the records. It chooses the partition for the letters.
+    ///   - client: The producer; nil where access is not controlled.
+    ///   - done: Gets nil when every in-sync replica has all batches.
+    func storeDeadLetters(
+        _ batches: [SharedBytes], in topic: String, from source: PartitionIndex, for client: ClientIdentity?,
+        then done: @escaping (DeadLetterFailure?) -> Void
+    ) {
+        let finish = { (failure: DeadLetterFailure?) in
+            done(failure.map { DeadLetterFailure(reason: $0.reason, isRetriable: $0.isRetriable, topic: topic) })
+        }
+        do throws(DeadLetterFailure) {
+            let id = try deadLetterPartition(of: topic, from: source, for: client)
+            guard batches.allSatisfy({ $0.count <= Self.deadLetterByteCountMax }) else {
+                throw DeadLetterFailure(reason: "takes no record of more than \(Self.deadLetterByteCountMax) bytes")
+            }
+            send(batches[...], to: id, then: finish)
+        } catch {
+            finish(error)
+        }
+    }
+
+    private func deadLetterPartition(
+        of topic: String, from source: PartitionIndex, for client: ClientIdentity?
+    ) throws(DeadLetterFailure) -> PartitionID {
+        // The right comes first, so that the answer does not tell whether another tenant's topic exists.
+        if let authorizer, let client, !authorizer.grants(client, .write, .topic, topic) {
+            let isWaived = authorizer.policy.isRehearsal
+            audit(
+                AuditEvent("Produce", by: client, at: wallClock, on: ["topic:\(topic)"], isWaived ? .waived : .denied))
+            guard isWaived else { throw DeadLetterFailure(reason: "may not be written by \(client.principal)") }
+        }
+        guard let found = image.topic(named: topic) else { throw DeadLetterFailure(reason: "does not exist") }
+        let settings = PartitionSettings(configs, topic: topic)
+        // This also rules out loops: a topic that has dead letters cannot receive any.
+        guard settings.schemas == nil else { throw DeadLetterFailure(reason: "validates schemas itself") }
+        guard !settings.compacts else { throw DeadLetterFailure(reason: "is compacted, which would drop records") }
+        return PartitionID(topic: found.id, index: PartitionIndex(source.rawValue % Int32(found.partitions.count)))
+    }
+
+    private func send(
+        _ batches: ArraySlice<SharedBytes>, to id: PartitionID, then done: @escaping (DeadLetterFailure?) -> Void
+    ) {
+        guard let batch = batches.first else { return done(nil) }
+        let next = { [self] (failure: DeadLetterFailure?) in
+            if let failure { done(failure) } else { send(batches.dropFirst(), to: id, then: done) }
+        }
+        let leader = image.partition(id)?.leader ?? .none
+        guard leader != node.id else { return appendDeadLetters(batch, to: id, then: next) }
+        guard let peerCalls, let endpoint = image.broker(leader)?.rpc else {
+            return done(DeadLetterFailure(reason: "has no leader at the moment", isRetriable: true))
+        }
+        let request = Replicas.AppendDeadLettersRequest.with {
+            ($0.topicID, $0.partitionIndex, $0.batch) = (id.topic, id.index, batch)
+        }
+        peerCalls.call(
+            leader, at: endpoint, Replicas.appendDeadLetters, request,
+            withinMilliseconds: Self.deadLetterMilliseconds + 1_000
+        ) { result in
+            switch result {
+            case .success(let answer) where answer.failure.isEmpty: next(nil)
+            case .success(let answer): next(DeadLetterFailure(reason: answer.failure, isRetriable: answer.isRetriable))
+            case .failure(let error):
+                next(DeadLetterFailure(reason: "cannot be reached: \(error.message)", isRetriable: true))
+            }
+        }
+    }
+
+    /// Appends a batch as a producer with `acks=all` would, where this broker leads the partition.
+    private func appendDeadLetters(
+        _ batch: SharedBytes, to id: PartitionID, then done: @escaping (DeadLetterFailure?) -> Void
+    ) {
+        let records = ProducedRecords(
+            resolved: .known(id), bytes: batch, acks: .all, expectedEnd: nil,
+            timeoutMilliseconds: Self.deadLetterMilliseconds, transactionalID: nil, version: 0, client: nil,
+            requestRate: nil)
+        ask(
+            shard(of: id),
+            { shard, reply in
+                // Validation was turned on a moment ago. The next attempt is refused with the reason.
+                guard shard.partitions[id]?.settings.schemas == nil else { return reply(.failure(.notLeader)) }
+                shard.appendProduced(records, reply: reply)
+            }
+        ) { (result: Result<ProducedBatch, ProduceFailure>) in
+            guard case .failure(let failure) = result else { return done(nil) }
+            let reason = "refuses the records: \(failure.message ?? failure.kafkaCode.name)"
+            switch failure {
+            case .invalid, .internalTopic, .refused(.batchTooLarge): done(DeadLetterFailure(reason: reason))
+            default: done(DeadLetterFailure(reason: reason, isRetriable: true))
+            }
+        }
+    }
+
+    /// The leader's end of `Replicas.appendDeadLetters`.
+    func appendDeadLetters(_ call: RPCCall) {
+        let request: Replicas.AppendDeadLettersRequest
+        do throws(DecodeError) {
+            request = try call.request.decoded()
+        } catch {
+            return call.fail(RPCError(.invalidRequest, "the AppendDeadLettersRequest does not decode: \(error)"))
+        }
+        appendDeadLetters(request.batch, to: PartitionID(topic: request.topicID, index: request.partitionIndex)) {
+            var response = Replicas.AppendDeadLettersResponse()
+            (response.failure, response.isRetriable) = ($0?.reason ?? "", $0?.isRetriable ?? false)
+            call.respond(Payload(response))
+        }
+    }
+}

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import SchemaRegistry
+
+extension Record {
+    private static let keyHeader = SharedBytes(SchemaTag.keyHeader)
+    private static let valueHeader = SharedBytes(SchemaTag.valueHeader)
+
+    /// The last header of the name counts, as in Confluent's Java deserializers.
+    fileprivate func schemaHeader(for part: RecordPart) -> SharedBytes? {
+        guard !headers.isEmpty else { return nil }
+        let name = part == .key ? Self.keyHeader : Self.valueHeader
+        return headers.last { $0.key == name }?.value
+    }
+}
+
+extension RecordValidator {
+    /// What is wrong with the key, or else with the value.
+    mutating func violation(in record: Record, schemas: inout SchemaCache) -> RecordViolation? {
+        do {
+            try check(.key, record.key, header: record.schemaHeader(for: .key), schemas: &schemas)
+            try check(.value, record.value, header: record.schemaHeader(for: .value), schemas: &schemas)
+            return nil
+        } catch {
+            return error
+        }
+    }
+}
+
+extension AcceptedTags {
+    /// Whether every part of every record that `requirements` are about has one of these tags.
+    func cover(_ batch: Batch, _ requirements: RecordRequirements, using decompressor: Decompressor) -> Bool {
+        func covers(_ part: RecordPart, _ content: SharedBytes?, of record: Record) -> Bool {
+            guard let content, requirements.strategy(for: part) != nil else { return true }
+            return contains(part, record.schemaHeader(for: part) ?? content)
+        }
+        do {
+            var records = try Records(batch, using: decompressor)
+            while let record = try records.next() {
+                guard covers(.key, record.key, of: record), covers(.value, record.value, of: record) else {
+                    return false
+                }
+            }
+            return true
+        } catch {
+            preconditionFailure("a validated batch cannot be read again: \(error)")
+        }
+    }
+}

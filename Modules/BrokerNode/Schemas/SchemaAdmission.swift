@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ControllerNode
+internal import Primitives
+internal import RecordBatch
+internal import SchemaRegistry
+internal import StorageEngine
+internal import Transport
+
+/// Lets batches into the partitions of one shard that validate records (docs/registry/validation.md).
+///
+/// A small batch whose schema ids are known to fit passes at once. Every other batch waits while the worker checks it
+/// and its dead letters are stored, and the later batches of its producer wait behind it.
+final class SchemaAdmission {
+    /// A produced batch on its way into a partition.
+    private struct Arrival {
+        let batch: ValidatedBatch
+        let records: ProducedRecords
+        let partition: Partition
+        let terms: AppendTerms
+        let reply: BrokerShard.ProduceReply
+    }
+
+    /// The most uncompressed bytes whose tags the shard compares itself.
+    private static let inlineByteCountMax = 256 << 10
+    /// Bounds the waiting batches. A small one counts as `batchByteCountMin`, which also bounds their number.
+    private static let waitingByteCountMax = 256 << 20
+    private static let batchByteCountMin = 4 << 10
+
+    private unowned let shard: BrokerShard
+    private let shards: ShardSet
+    private let worker = ValidationWorker()
+
+    init(shard: BrokerShard, shards: ShardSet) {
+        self.shard = shard
+        self.shards = shards
+    }
+
+    func admit(
+        _ batch: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
+        reply: @escaping BrokerShard.ProduceReply
+    ) {
+        let arrival = Arrival(batch: batch, records: records, partition: partition, terms: terms, reply: reply)
+        // The log answers a retry with the offsets of the first attempt, whatever the registry says by now.
+        if batch.header.isControl || partition.log.contains(batch.header) { return append(batch, arrival) }
+        let checks = partition.schemaChecks ?? SchemaChecks()
+        partition.schemaChecks = checks
+        let registry = shard.node.registry.port
+        let settings = partition.settings.schemas
+        let passes = settings.map { hasAcceptedTags(batch, $0.requirements, checks, registry) } ?? true
+        if passes, !checks.isWaiting(batch.header.producerID) { return append(batch, arrival) }
+        guard let finish = hold(arrival, in: checks) else {
+            return reply(.failure(.validationUndecided("too many records wait for schema validation")))
+        }
+        guard !passes, let settings else { return finish(.success(batch)) }
+        guard let registry else { return finish(.failure(.validationUndecided("the schema registry is starting"))) }
+        check(arrival, settings, registry, checks, then: finish)
+    }
+
+    private func hasAcceptedTags(
+        _ batch: ValidatedBatch, _ requirements: RecordRequirements, _ checks: SchemaChecks,
+        _ registry: (any SchemaRegistryPort)?
+    ) -> Bool {
+        guard requirements.level == .id, batch.recordsByteCount <= Self.inlineByteCountMax, let registry,
+            let tags = checks.acceptedTags(for: requirements, at: registry.generation)
+        else { return false }
+        return tags.cover(batch.batch, requirements, using: shard.codecs.decompressor)
+    }
+
+    // MARK: Waiting
+
+    /// Takes what is to be stored of a waiting batch, or why nothing is.
+    private typealias Finish = (Result<ValidatedBatch, ProduceFailure>) -> Void
+
+    /// Puts a batch into the queue of its producer; nil when too much is waiting.
+    private func hold(_ arrival: Arrival, in checks: SchemaChecks) -> Finish? {
+        let byteCount = max(arrival.batch.batch.bytes.count, Self.batchByteCountMin)
+        guard shard.metrics.validatingByteCount + byteCount <= Self.waitingByteCountMax else { return nil }
+        shard.metrics.validatingByteCount += byteCount
+        let producer = arrival.batch.header.producerID
+        let ticket = checks.enqueue(for: producer)
+        let epoch = arrival.partition.leaderEpoch
+        return { [self] result in
+            checks.finish(ticket, of: producer) { [self] in
+                shard.metrics.validatingByteCount -= byteCount
+                release(arrival, result, heldIn: epoch)
+            }
+        }
+    }
+
+    private func release(
+        _ arrival: Arrival, _ result: Result<ValidatedBatch, ProduceFailure>, heldIn epoch: LeaderEpoch
+    ) {
+        let partition = arrival.partition
+        guard shard.partitions[partition.id] === partition, partition.leaderEpoch == epoch else {
+            return arrival.reply(.failure(.notLeader))
+        }
+        if let failure = shard.refusal(of: arrival.terms.acks, by: partition) {
+            return arrival.reply(.failure(failure))
+        }
+        switch result {
+        case .success(let batch): append(batch, arrival)
+        // An earlier attempt was stored while this one waited.
+        case .failure where partition.log.contains(arrival.batch.header): append(arrival.batch, arrival)
+        case .failure(let failure):
+            if case .invalidRecords(let invalid) = failure {
+                partition.schemaChecks?.count(invalid, asDeadLetters: false)
+                // Some clients show their users only the error code.
+                shard.logger.notice(
+                    "topic '\(partition.topic)' refused a batch: \(invalid.message)", limitedBy: "invalid records")
+            }
+            arrival.reply(.failure(failure))
+        }
+    }
+
+    private func append(_ batch: ValidatedBatch, _ arrival: Arrival) {
+        shard.appendValid(
+            batch, arrival.records, in: arrival.partition, arrival.terms, at: shard.wallClock, reply: arrival.reply)
+    }
+
+    // MARK: Checking
+
+    private func check(
+        _ arrival: Arrival, _ settings: SchemaSettings, _ registry: any SchemaRegistryPort, _ checks: SchemaChecks,
+        then finish: @escaping Finish
+    ) {
+        let generation = registry.generation
+        let job = ValidationWorker.Job(
+            batch: arrival.batch, settings: settings, partition: arrival.partition.id.index, registry: registry,
+            receivedAt: shard.wallClock)
+        run(job) { [self] outcome in
+            arrival.records.requestRate?.use(outcome.busyTime / .nanoseconds(1), at: shard.now)
+            if settings.requirements.level == .id {
+                checks.remember(outcome.acceptedTags, for: settings.requirements, at: generation)
+            }
+            switch outcome.verdict {
+            case .valid: finish(.success(arrival.batch))
+            case .invalid(let invalid): finish(.failure(.invalidRecords(invalid)))
+            case .undecided(let reason): finish(.failure(.validationUndecided(reason)))
+            case .divided(let invalid, let letters, let rest):
+                // The letters go first: once the rest is stored, a retry is acknowledged without another check.
+                shard.storeDeadLetters(
+                    letters, in: settings.deadLetterTopic ?? "", from: job.partition, for: arrival.records.client
+                ) { failure in
+                    if failure == nil { checks.count(invalid, asDeadLetters: true) }
+                    finish(failure.map { .failure($0.produceFailure(for: invalid)) } ?? .success(rest))
+                }
+            }
+        }
+    }
+
+    /// Calls `done` on the shard's thread. The job's deadline and that of the registry bound the task.
+    private func run(_ job: ValidationWorker.Job, then done: @escaping (ValidationWorker.Outcome) -> Void) {
+        let (index, done) = (shard.index, LoopConfined(done, home: shard.index))
+        Task { [worker, shards] in
+            let outcome = await worker.check(job)
+            shards.loops[index].execute { done.value(on: shards[index])(outcome) }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Metadata
+import Settings
+import Testing
+
+@Suite("the settings of schema validation")
+struct SchemaValidationSettingTests {
+    private let name = "myelin.schema.validation"
+
+    @Test("they need metadata level 6, which goes back to 5 only without them")
+    func levels() throws {
+        var deciding = try Deciding(level: 5)
+        func move(to level: Int16) throws -> Result<Done, UpdateFeatureRefusal> {
+            let update = FeatureUpdate(name: Features.metadata.name, level: level, direction: .safeDowngrade)
+            return try deciding.run(UpdateFeatures([update]))[0]
+        }
+        func alter(_ operation: AlterConfigs.Operation) throws -> Result<Done, AlterConfigRefusal> {
+            let change = AlterConfigs.Change(operation, name: name, value: "id")
+            return try deciding.run(AlterConfigs([(ConfigTarget(.topic, name: "orders"), [change])]))[0]
+        }
+        let tooLow = SettingError.levelTooLow(name: name, level: 5, needed: 6)
+        let topic = NewTopic(name: "orders", configs: [.init(name: name, value: "id")])
+        #expect(try deciding.run(CreateTopics([topic]))[0] == .failure(.config(tooLow)))
+        try deciding.createTopic(NewTopic(name: "orders"))
+        #expect(try alter(.set) == .failure(.setting(tooLow)))
+        #expect(try move(to: 6) == .success(Done()))
+        #expect(try alter(.set) == .success(Done()))
+        #expect(try move(to: 5) == .failure(.factsInUse(current: 6)))
+        #expect(try alter(.delete) == .success(Done()))
+        #expect(try move(to: 5) == .success(Done()))
+    }
+
+    @Test("dead letters cannot be sent to the platform's own topics", arguments: ["__audit", "_schemas", "_portal"])
+    func deadLetterTopic(target: String) throws {
+        var deciding = try Deciding()
+        let name = "myelin.schema.dead.letter.topic"
+        let outcome = try deciding.run(CreateTopics([NewTopic(name: "a", configs: [.init(name: name, value: target)])]))
+        #expect(outcome[0] == .failure(.config(.notAllowed(name: name, value: target, allowed: .applicationTopicName))))
+    }
+}
