@@ -34,7 +34,7 @@ static inline void add_value(struct writer *to, size_t count) {
     }
 }
 
-static inline void add_record(struct writer *to, uint32_t index, size_t value_bytes) {
+static inline void add_record(struct writer *to, uint32_t index, const uint8_t *value, size_t value_bytes) {
     uint8_t head[32];
     struct writer fields = {.bytes = head};
     add8(&fields, 0);
@@ -44,15 +44,17 @@ static inline void add_record(struct writer *to, uint32_t index, size_t value_by
     add_varint(&fields, (int64_t)value_bytes);
     add_varint(to, (int64_t)(fields.count + value_bytes + 1));
     add_bytes(to, head, fields.count);
-    add_value(to, value_bytes);
+    if (value == NULL) add_value(to, value_bytes);
+    else add_bytes(to, value, value_bytes);
     add_varint(to, 0);
 }
 
-static inline struct batch make_batch(size_t value_bytes, size_t batch_bytes, uint64_t timestamp) {
+static inline struct batch make_batch(const uint8_t *value, size_t value_bytes, size_t batch_bytes,
+                                      uint64_t timestamp) {
     struct writer to = {.bytes = malloc(batch_bytes + value_bytes + 256), .count = BATCH_HEADER};
     check(to.bytes != NULL, "no memory for a batch");
     uint32_t records = 0;
-    do add_record(&to, records++, value_bytes);
+    do add_record(&to, records++, value, value_bytes);
     while (to.count + value_bytes + 24 <= batch_bytes);
     size_t count = to.count;
     to.count = 0;

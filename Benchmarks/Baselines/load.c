@@ -4,7 +4,7 @@
 //
 //     load create  port=N topic=NAME partitions=N [config=NAME=VALUE]
 //     load produce port=N [connections=N depth=N value=BYTES batch=BYTES acks=1|-1 bytes=N warmup=N pid=N counts=FILE
-//                          first=N spread=N]
+//                          first=N spread=N content=FILE]
 //     load fetch   port=N [connections=N value=BYTES batch=BYTES fetch=BYTES bytes=N warmup=N pid=N]
 //     load pace    port=N [rate=N requests=N warmup=N follow=0|1 value=BYTES batch=BYTES acks=1|-1 pid=N]
 //
@@ -12,7 +12,8 @@
 // with `spread` to one after the other of so many, which the connections share. fetch: each connection reads partition
 // 0 from its beginning, again and again. pace: `rate` requests a second whether or not answers come, each latency
 // counted from the moment the request was due; `follow` also reads the partition on a second connection, and then
-// latency is from due until read. `warmup` (bytes, in pace requests) goes before what is measured.
+// latency is from due until read. `warmup` (bytes, in pace requests) goes before what is measured. With `content`
+// every record has that file as its value.
 //
 // Every answer is checked: its correlation id, its error code, and of a fetch its first batch. The report is one line
 // of JSON: with `pid` the processor time of that process, with `counts` its allocations (malloc_count.c).
@@ -37,7 +38,7 @@ enum { HEAD_BYTES_MAX = 256 };
 
 static long port, connection_count = 1, depth = 1, value_bytes = 1024, batch_bytes = 1024, acks = 1, bytes_wanted,
             warmup, pid, rate = 1000, requests, follow, partition_count = 1, fetch_bytes = 1 << 20, spread, first;
-static const char *topic = "bench", *config, *counts_path;
+static const char *topic = "bench", *config, *counts_path, *content_path;
 
 struct connection {
     int descriptor;
@@ -386,7 +387,7 @@ static int set_option(const char *option) {
         {"requests", &requests, NULL}, {"follow", &follow, NULL}, {"partitions", &partition_count, NULL},
         {"fetch", &fetch_bytes, NULL}, {"spread", &spread, NULL}, {"first", &first, NULL},
         {"topic", NULL, &topic}, {"config", NULL, &config},
-        {"counts", NULL, &counts_path},
+        {"counts", NULL, &counts_path}, {"content", NULL, &content_path},
     };
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         size_t count = strlen(options[i].name);
@@ -398,6 +399,14 @@ static int set_option(const char *option) {
     return 0;
 }
 
+static const uint8_t *read_content(void) {
+    static uint8_t content[64 << 10];
+    if (content_path == NULL) return NULL;
+    value_bytes = read(open(content_path, O_RDONLY), content, sizeof content);
+    check(value_bytes > 0, content_path);
+    return content;
+}
+
 int main(int count, char **arguments) {
     const struct { const char *name; void (*run)(void); int reports; } modes[] = {
         {"create", create, 0}, {"produce", produce, 1}, {"fetch", fetch, 1}, {"pace", pace, 1},
@@ -406,7 +415,8 @@ int main(int count, char **arguments) {
         if (!set_option(arguments[i])) { fprintf(stderr, "no option %s\n", arguments[i]); return 2; }
     }
     check(connection_count <= CONNECTIONS_MAX && depth < DEPTH_MAX, "too many connections or requests in flight");
-    batch = make_batch((size_t)value_bytes, (size_t)batch_bytes, (uint64_t)time(NULL) * 1000);
+    const uint8_t *content = read_content();
+    batch = make_batch(content, (size_t)value_bytes, (size_t)batch_bytes, (uint64_t)time(NULL) * 1000);
     poller = epoll_create1(EPOLL_CLOEXEC);
     open_instruments();
     for (size_t i = 0; i < sizeof modes / sizeof modes[0]; i++) {

@@ -5,6 +5,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from Driver import orders
 from Driver.programs import Server
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
@@ -188,6 +189,33 @@ def scale_cases():
     ]
 
 
+# MARK: Schema validation
+
+def validation(level, schema_format):
+    """Records of about 100 bytes in batches of 64 KiB. The registry of a new node gives its first schema the id 1."""
+    registration, value = orders.FORMATS[schema_format]
+    setting = "myelin.schema.rules.enable=true" if level == "rules" else f"myelin.schema.validation={level}"
+    total = 256 * MIB if level in ("none", "id") else 32 * MIB
+
+    def measure(make_server):
+        with make_server(synchronizes=False, capacity=2 * total) as server:
+            server.demand_schema("orders", setting, registration)
+            content = server.folder / "value"
+            content.write_bytes(b"\0\0\0\0\1" + value)
+            report = server.load(
+                "produce", topic="orders", content=content, depth=8, batch=64 * KIB, bytes=total, warmup=total // 8)
+            return {"cpu": report["processorSeconds"] * 1e9 / (report["requests"] * report["batchRecords"])}
+
+    return Case(f"validation/{level}/{schema_format}", {"cpu": "CPU ns/record"}, measure)
+
+
+def validation_cases():
+    return [
+        validation("none", "avro"), validation("id", "avro"),
+        *(validation("payload", schema_format) for schema_format in orders.FORMATS), validation("rules", "avro"),
+    ]
+
+
 def all_cases():
     return [
         *ingest_cases(),
@@ -197,6 +225,7 @@ def all_cases():
         start(0), start(1000),
         memory(0), memory(1000), memory_after_load(),
         *scale_cases(),
+        *validation_cases(),
         *(allocations(value, batch, depth)
           for value, batch, deep in ((KIB, KIB, 64), (KIB, 64 * KIB, 8), (100, 64 * KIB, 8)) for depth in (1, deep)),
     ]

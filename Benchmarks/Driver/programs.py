@@ -10,6 +10,7 @@ import socket
 import struct
 import subprocess
 import time
+import urllib.request
 from pathlib import Path
 
 BENCHMARKS = Path(__file__).resolve().parents[1]
@@ -69,7 +70,7 @@ class Server:
     def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
-        self.port = free_port()
+        self.port, self.registry_port = free_port(), free_port()
         self.process = None
 
     def command(self):
@@ -77,6 +78,9 @@ class Server:
 
     def create_topic(self):
         """Makes the topic that the load uses; the bare broker has its partitions from the start."""
+
+    def demand_schema(self, topic, setting, registration):
+        """Makes a topic with a setting of schema validation, and its schema; the bare broker validates nothing."""
 
     def __enter__(self):
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -173,10 +177,27 @@ class Node(Server):
 
     def command(self):
         command = [str(self.executable), "--data", str(self.folder), "--kafka-port", str(self.port),
-                   "--rpc-port", str(free_port()), "--admin-port", str(free_port())]
+                   "--rpc-port", str(free_port()), "--admin-port", str(free_port()),
+                   "--registry-port", str(self.registry_port)]
         return command + [word for setting in self.settings for word in ("--set", setting)]
 
     def create_topic(self):
         caching = {} if self.synchronizes else {"config": "write.caching=true"}
         if self.partitions > 0:
             self.load("create", partitions=self.partitions, **caching)
+
+    def demand_schema(self, topic, setting, registration):
+        self.load("create", topic=topic, config=setting)
+        request = urllib.request.Request(
+            f"http://127.0.0.1:{self.registry_port}/subjects/{topic}-value/versions", json.dumps(registration).encode(),
+            {"Content-Type": "application/json"})
+        deadline = time.monotonic() + START_SECONDS_MAX
+        while True:
+            try:
+                urllib.request.urlopen(request, timeout=START_SECONDS_MAX).close()
+                return
+            except OSError as error:
+                # The registry starts after the Kafka port.
+                if time.monotonic() > deadline:
+                    raise BenchmarkFailed(f"the schema was not registered: {error}\n{self.output()}") from error
+                time.sleep(0.05)
