@@ -55,6 +55,8 @@ enum CELOperator: String, Sendable {
         switch container {
         case .list(let elements):
             guard let index = key.integer else { return nil }
+            // The language calls a negative index an error, but the Python client counts from the end.
+            guard index >= 0 else { throw .undecided }
             guard let element = elements[safe: Int(clamping: index)] else {
                 throw .failed("an index is outside of its list")
             }

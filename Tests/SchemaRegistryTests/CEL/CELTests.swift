@@ -53,7 +53,7 @@ struct CELTests {
         "an error fails a condition and its negation",
         arguments: [
             "9223372036854775807 + 1", "-9223372036854775808 / -1", "-9223372036854775808 % -1", "0u - 1u", "1 % 0",
-            "-(-9223372036854775808)", "1 + 1.0", "'a' < 1", "[1][1]", "[1][-1]", "message.missing", "null.a",
+            "-(-9223372036854775808)", "1 + 1.0", "'a' < 1", "[1][1]", "message.missing", "null.a",
             "{1: 1, 1u: 2}", "int(1e19)", "int(0.0 / 0.0)", "uint(-1)", "int('x')", #"string(b'\xff')"#,
             "'a'.substring(2)", "'a'.charAt(-1)", "timestamp(253402300800)", "duration('1')", "size()",
             "duration('99999999999999999999999h')", "math.bitShiftLeft(1, -1)", "[0, 1].exists_one(x, 1 / x == 1)",
@@ -69,6 +69,8 @@ struct CELTests {
             "timestamp(0).getHours('Europe/Paris') == 1", "1 / 0 == 1 || custom(1)", "acme.Order{id: 1} == message",
             // Java clients match the whole text, and others any part of it.
             "'abc'.matches('b')",
+            // The Python client counts from the end, and others fail.
+            "[1][-1] == 1",
         ])
     func undecided(expression: String) throws {
         #expect(try sample.outcome(of: expression) == .undecided)

@@ -6,6 +6,8 @@
     CEL_ANSWERS=$PWD/answers.jsonl swift test --filter CELTests/oracle
 
 The conditions are well typed, so their errors are overflows, divisions by zero and missing elements.
+Two kinds of differences are expected: cel-python 0.5 fails on `contains` of a concatenation, and it takes a negative
+index, which the broker leaves undecided.
 """
 
 import json
