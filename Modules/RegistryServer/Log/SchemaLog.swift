@@ -99,6 +99,7 @@ actor SchemaLog {
         while true {
             if let image, image.position >= end { return image }
             try await awaitPublication(until: deadline, atMost: .seconds(1))
+            if follower == nil { await followTopic() }
         }
     }
 
@@ -293,6 +294,6 @@ actor SchemaLog {
     private func publish(_ image: RegistryImage, of topic: TopicID) async {
         // The consumer asks by name, so it may have read from a new topic of the same name.
         await followTopic()
-        if follower?.topic == topic, !isClosed, image.position != self.image?.position { publish(image) }
+        if follower?.topic == topic, !Task.isCancelled, image.position != self.image?.position { publish(image) }
     }
 }

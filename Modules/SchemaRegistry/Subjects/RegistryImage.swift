@@ -96,7 +96,9 @@ public struct RegistryImage: Sendable {
 
     /// The versions of one subject, or of all subjects of a context, soft-deleted ones included.
     func allVersions(within scope: SubjectName) -> [SchemaVersion] {
-        subjects.filter(scope.covers).sorted().flatMap { versions(of: $0, includingDeleted: true) }
+        (scope.isContext ? subjects.filter(scope.covers).sorted() : [scope]).flatMap {
+            versions(of: $0, includingDeleted: true)
+        }
     }
 
     /// - Parameter key: Its number may be `SchemaVersion.latest`.
