@@ -4,6 +4,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 internal import Replication
+internal import Settings
 internal import StorageEngine
 internal import Transport
 
@@ -334,7 +335,9 @@ extension BrokerShard {
 
     /// A live in-sync follower in the reader's rack that has the record it asks for; nil when the leader is as near.
     private func nearerReplica(of partition: Partition, holding offset: Offset, to reader: RecordReader) -> NodeID? {
-        guard let rack = reader.rack, rack != node.rack, let leader = partition.leader else { return nil }
+        guard let rack = reader.rack, rack != node.rack, let leader = partition.leader,
+            node.settings[.fetchesFromNearestReplica]
+        else { return nil }
         return leader.views.first { follower in
             guard follower.isInSync, follower.logStart <= offset, follower.logEnd >= offset,
                 let broker = image.broker(follower.node)

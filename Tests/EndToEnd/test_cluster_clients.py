@@ -202,6 +202,16 @@ def test_a_consumer_reads_from_the_replica_in_its_rack(cluster, topic):
             cluster_wire.OFFSET_OUT_OF_RANGE, cluster_wire.OFFSET_NOT_AVAILABLE)
 
 
+def test_the_leader_serves_every_rack_where_nearest_replicas_are_switched_off(own_cluster, topic):
+    cluster = own_cluster(brokers=2, controllers=1, racks=["a", "b"], settings={"myelin.fetch.nearest.replica": "false"})
+    cluster.create(topic, replicas=2)
+    produce(cluster, topic, 10)
+    with cluster_wire.connect(cluster.address(cluster.leader(topic)), 20) as connection:
+        for rack in ("a", "b"):
+            answer = cluster_wire.fetch(connection, topic, 0, 0, rack=rack)
+            assert answer.error == 0 and answer.preferred_replica == -1 and answer.content
+
+
 def test_a_follower_that_was_away_shows_all_that_is_committed_though_nothing_new_comes(cluster, topic):
     cluster.create(topic)
     produce(cluster, topic, 10)
