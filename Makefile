@@ -20,7 +20,7 @@ test: ## Everything continuous integration runs
 	@infra/ci/install-dependencies test
 	@infra/ci/test
 
-check: ## Format, architecture, freshness of generated code
+check: ## Format, tidiness, architecture, freshness of generated code
 	@infra/ci/install-dependencies build
 	@infra/ci/test check
 

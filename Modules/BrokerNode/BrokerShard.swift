@@ -426,8 +426,6 @@ extension BrokerShard {
 
     func cancel(_ timer: TimerID) { timers.cancel(timer) }
 
-    var timerCount: Int { timers.count }
-
     /// Since when the disk owes a synchronize; nil when none is in flight.
     var oldestSynchronize: Instant? { synchronizing.values.min() }
 }

@@ -82,7 +82,6 @@ package final class KafkaConnection: FrameHandler {
     static let unansweredCountMax = 256
 
     var isOpen: Bool { stream != nil }
-    var unansweredCount: Int { slots.count }
 
     // MARK: Requests
 
