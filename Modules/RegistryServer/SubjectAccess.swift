@@ -61,12 +61,5 @@ struct SubjectAccess: Sendable {
                 + "An administrator can allow it: \(rule.command)")
     }
 
-    /// `orders` for `orders-value`, `orders-key` and, if that topic exists, `orders-com.example.Order`. Any other subject
-    /// counts as a topic of its own name, so that prefixed rules cover it.
-    private func topic(of subject: SubjectName) -> String {
-        let name = subject.name
-        guard let hyphen = name.utf8.lastIndex(of: UInt8(ascii: "-")) else { return name }
-        let (topic, suffix) = (String(Substring(name.utf8[..<hyphen])), Substring(name.utf8[hyphen...]))
-        return suffix == "-key" || suffix == "-value" || rules?.hasTopic(topic) == true ? topic : name
-    }
+    private func topic(of subject: SubjectName) -> String { subject.topic { rules?.hasTopic($0) == true } }
 }

@@ -4,22 +4,6 @@ internal import HTTPTypes
 internal import Primitives
 internal import SchemaRegistry
 
-/// The part of a topic's records that a schema describes.
-enum RecordPart: String, Codable, CaseIterable, Sendable {
-    case value, key
-
-    /// The subject under the topic name strategy, which is the default of all serializers.
-    func subject(of topic: String) -> SubjectName { SubjectName("\(topic)-\(rawValue)") }
-}
-
-extension SubjectName {
-    /// The topic whose access rules apply to this subject. It need not exist.
-    var topic: String {
-        let suffix = RecordPart.allCases.map { "-\($0.rawValue)" }.first(where: name.hasSuffix)
-        return String(name.dropLast(suffix?.count ?? 0))
-    }
-}
-
 /// The schemas of one part of a topic's records.
 struct TopicSubject: Sendable {
     let part: RecordPart

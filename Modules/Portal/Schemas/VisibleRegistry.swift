@@ -17,8 +17,8 @@ struct VisibleRegistry: Sendable {
     private var client: RegistryClient { environment.registry }
 
     private func requireVisible(_ subject: SubjectName) async throws {
-        guard try await store.read({ try $0.showsSchemas(of: subject.topic, in: environment.name, to: account) }) else {
-            throw TenancyRefusal.forbidden(needs: "access to topic '\(subject.topic)'")
+        guard try await store.read({ try $0.showsSchemas(of: subject.topic(), in: environment.name, to: account) }) else {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(subject.topic())'")
         }
     }
 
@@ -78,7 +78,7 @@ struct VisibleRegistry: Sendable {
             guard let subject = try use.text("subject"), let number: Int32 = try use.integer("version"),
                 let version = try await visibleVersion(VersionKey(SubjectName(subject), number))
             else { continue }
-            guard version.subject.topic == topic else {
+            guard version.subject.topic() == topic else {
                 return try await parse(version.definition, in: version.subject.context)
             }
             return try await parseOwn(version)

@@ -1,10 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The two parts of a record that can have a schema.
-public enum RecordPart: String, Sendable {
-    case key, value
-}
-
 /// How serializers derive the subject under which they register a schema.
 public enum SubjectNameStrategy: Sendable {
     /// `orders-value`
