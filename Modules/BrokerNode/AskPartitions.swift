@@ -9,7 +9,7 @@ enum ResolvedPartition: Sendable {
     case known(PartitionID)
     case unknownPartition
     case unknownTopicID
-    /// The client may not do there what it asks for.
+    /// The client is not authorized for this operation on the partition.
     case refused(ErrorCode)
 
     var id: PartitionID? {
@@ -19,7 +19,7 @@ enum ResolvedPartition: Sendable {
 }
 
 extension BrokerShard {
-    /// A partition by the name of its topic.
+    /// Looks up a partition by topic name.
     func resolve(_ topic: String, _ index: Int32) -> ResolvedPartition {
         guard let found = image.catalog.topic(named: topic), index >= 0, Int(index) < found.partitions.count else {
             return .unknownPartition
@@ -27,16 +27,16 @@ extension BrokerShard {
         return .known(PartitionID(topic: found.id, index: PartitionIndex(index)))
     }
 
-    /// A partition by the id of its topic.
+    /// Looks up a partition by topic id.
     func resolve(_ topic: TopicID, _ index: Int32) -> ResolvedPartition {
         guard let found = image.catalog.topic(topic) else { return .unknownTopicID }
         guard index >= 0, Int(index) < found.partitions.count else { return .unknownPartition }
         return .known(PartitionID(topic: topic, index: PartitionIndex(index)))
     }
 
-    /// Asks the owner of each partition; the answers come together, in the order of `items`.
+    /// Asks the shard that owns each partition. The answers come together, in the order of `items`.
     ///
-    /// - Parameter question: Called on the owner's shard; the partition is nil when it is not there (any more).
+    /// - Parameter question: Called on the owning shard. The partition is nil if this broker has no replica of it.
     func askPartitions<Item: Sendable, Answer: Sendable>(
         _ items: [(id: PartitionID?, item: Item)],
         _ question: @escaping @Sendable (BrokerShard, Partition?, Item, @escaping (Answer) -> Void) -> Void,
@@ -54,10 +54,11 @@ extension BrokerShard {
         askManyPartitions(items, question, then: continuation)
     }
 
-    /// Asks the leader of each partition, where this broker is it.
+    /// Runs `question` for each partition that this broker leads.
     ///
-    /// Elsewhere the answer is Kafka's: a client that hears `notLeaderOrFollower` looks for the new leader, also when this broker has
-    /// given its replica up, and one that hears `unknownTopicOrPartition` may believe that its offsets mean nothing any more.
+    /// The others get a Kafka error code. Every known partition gets `notLeaderOrFollower`, even if this broker no
+    /// longer has a replica, so that the client looks for the new leader. A client that gets `unknownTopicOrPartition`
+    /// may conclude that its offsets are no longer valid.
     func askLeaders<Item: Sendable, Answer: Sendable>(
         _ items: [(id: PartitionID?, item: Item)],
         _ question:

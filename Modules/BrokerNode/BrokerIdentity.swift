@@ -3,30 +3,30 @@
 package import Primitives
 package import Settings
 
-/// What a broker is from start to stop; the same value on all its shards.
+/// The facts about a broker that stay fixed from start to stop. All its shards have the same value.
 package struct BrokerIdentity: Sendable {
     package let id: NodeID
     let clusterID: String
     package let incarnation: IncarnationID
     package let rack: String?
-    /// Shards of this broker.
     let shardCount: Int
-    /// Absolute path, for people.
+    /// The absolute path, for messages and reports.
     let dataDirectory: String
-    /// False: clients are told the address that they used themselves.
+    /// If false, each client is told the address that it connected to.
     let hasAdvertisedListeners: Bool
-    /// As given at start; dynamic settings are laid over them.
+    /// The settings given at start. Dynamic settings override them.
     let settings: BrokerSettings
     /// When the node began to start.
     var startedAt = Timestamp.none
-    /// Whether a process before this one left a proof that it had written everything. A log whose last records are gone
-    /// altogether looks as if it had been closed. Whether it was the last one to run, the cluster knows.
+    /// Whether the previous process left proof of a clean shutdown. The logs alone cannot show this: a log that has
+    /// lost its last records entirely looks cleanly closed. Only the controller knows whether the proof is from the
+    /// latest run.
     var stoppedInOrder = true
     /// Files and sockets that the process may have open.
     var descriptorCountMax = Int.max
-    /// What clients with quotas have used; one table for all shards.
+    /// The usage of clients that have quotas. All shards share this table.
     let rates = RateTable()
-    /// What clients told of themselves; one board for all shards.
+    /// The metrics that clients have pushed. All shards share this board.
     let clientMetrics = ClientMetricsBoard()
     let httpLogins = RecentLogins()
     /// The schema registry of this process, once it has started.
@@ -45,9 +45,10 @@ package struct BrokerIdentity: Sendable {
         self.descriptorCountMax = descriptorCountMax
     }
 
-    /// Replicas that the broker takes: each keeps a file open, and a quarter of all descriptors is for connections.
+    /// The most replicas that the broker accepts. Each keeps a file open, and a quarter of all descriptors is reserved
+    /// for connections.
     ///
-    /// - Parameter closedSegmentCount: Segments besides those that are written to; they are open while they are read.
+    /// - Parameter closedSegmentCount: The number of inactive segments, which are open while they are read.
     func replicaCountMax(besides closedSegmentCount: Int) -> Int {
         max(0, descriptorCountMax / 4 * 3 - closedSegmentCount)
     }

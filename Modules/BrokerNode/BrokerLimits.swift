@@ -4,18 +4,18 @@ internal import Groups
 package import Settings
 internal import Transactions
 
-/// Bounds of one shard.
+/// The limits of one shard.
 package struct BrokerLimits: Sendable {
     var sessions = FetchSessions.Limits()
     var groups = GroupLimits()
     var transactions = TransactionLimits()
-    /// Longest long poll: a client that asks for more is answered empty after this.
+    /// The longest long poll. A fetch that asks to wait longer gets an empty response after this time.
     var fetchWaitMillisecondsMax: Int64 = 60_000
     /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).
     var fetchByteCountMax = 55 << 20
-    /// Longest that records of producers with acks=0 or 1 stay in memory only while nobody waits for them.
+    /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
     var lazySynchronizeMilliseconds: Int64 = 20
-    /// The same with `write.caching`, where nobody ever waits for the disk.
+    /// The same limit for topics with `write.caching`, where no request ever waits for the disk.
     var cachedSynchronizeMilliseconds: Int64 = 1_000
     /// `telemetry.max.bytes`.
     var telemetryByteCountMax = 1 << 20
@@ -25,7 +25,7 @@ package struct BrokerLimits: Sendable {
     var resumeOutputByteCount = 1 << 20
     /// `replica.lag.time.max.ms`.
     var replicaLagMilliseconds: Int64 = 5_000
-    /// How often retention is looked at.
+    /// The interval between retention checks.
     var retentionCheckMilliseconds: Int64 = 300_000
 
     package init(_ settings: BrokerSettings, shardCount: Int) {

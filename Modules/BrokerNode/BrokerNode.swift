@@ -33,16 +33,17 @@ public enum StartFailure: Error, CustomStringConvertible {
     }
 }
 
-/// A broker with its own controller in one process: shards on event loops, a Kafka listener in front, one data folder below.
+/// A running broker: its shards on their event loops, its Kafka listeners and its data folder. A standalone node also
+/// runs its own controller.
 public final class BrokerNode: Sendable {
     let shards: ShardSet
     let identity: BrokerIdentity
     let log: EventLog
     private let lock: DirectoryLock
-    /// At least one; the connections of all count together.
+    /// Never empty. The connection limits apply to all listeners together.
     private let listeners: [FrameListener]
     private let scrubber: Scrubber
-    /// What moves bytes between memory and disk, and why.
+    /// The disk I/O mechanism in use, and why it was chosen.
     public let diskMechanism: String
     let observer: NodeObserver
 
@@ -63,20 +64,20 @@ public final class BrokerNode: Sendable {
 
     public var clusterID: String { identity.clusterID }
     public var nodeID: NodeID { identity.id }
-    /// Where Kafka clients are served, by the first listener; the real port when 0 was asked for.
+    /// The address of the first Kafka listener. If port 0 was configured, this has the port that was bound.
     public var kafkaAddress: NetworkAddress { listeners[0].address }
     /// The addresses of all listeners, in the order of the setting.
     public var kafkaAddresses: [NetworkAddress] { listeners.map(\.address) }
 
     // MARK: Start
 
-    /// Opens the data folder and recovers every partition. A node that is a cluster of its own serves clients from then on;
-    /// another one refuses them until it has joined.
+    /// Opens the data folder and recovers every partition. A standalone node serves clients from then on. A broker of a
+    /// cluster refuses them until it has joined.
     ///
     /// - Parameters:
-    ///   - dataDirectory: Made when it is absent.
+    ///   - dataDirectory: Created if it does not exist.
     ///   - group: One loop for each shard.
-    /// - Returns: when the ports of the listeners are this node's.
+    /// - Returns: The node, once the ports of its listeners are bound.
     public static func start(
         settings: BrokerSettings, dataDirectory: String, on group: ShardLoopGroup, log: EventLog
     ) async throws -> BrokerNode {
@@ -103,15 +104,14 @@ public final class BrokerNode: Sendable {
             scrubber: scrubber, diskMechanism: start.diskMechanism)
     }
 
-    /// Tells the cluster where other nodes reach this broker, and makes it a member: from then on it leads partitions and
-    /// serves clients.
+    /// Registers this broker and its RPC address with the cluster. From then on it leads partitions and serves clients.
     ///
-    /// Before, its metadata may be of the time before its start: it would send clients to coordinators and leaders that are
-    /// none, or tell them that there are no brokers, and some of them never ask anybody again.
+    /// Clients are refused until then because the broker's metadata may be stale. It would send them to former
+    /// coordinators and leaders, or report that there are no brokers, and some clients never recover from that.
     ///
-    /// To be called when the RPC server answers. Waits for controllers as long as there are none.
-    /// - Parameter expelled: Called at most once, when the cluster refuses the broker later, as after another process took its
-    ///   id: then it is to be stopped.
+    /// Call this once the RPC server is answering. It waits for as long as no controller is reachable.
+    /// - Parameter registrationRefused: Called at most once, if the cluster refuses the broker later, for example
+    ///   because another process took its id. The caller must then stop the node.
     /// - Throws: `StartFailure.registrationRefused` with a sentence that says what to do.
     public func join(
         rpc address: NetworkAddress, registrationRefused: @escaping @Sendable (StartFailure) -> Void = { _ in }
@@ -122,14 +122,15 @@ public final class BrokerNode: Sendable {
         let host = advertisedRPCAddress(of: address).host
         try await shards.join(rpc: RPCEndpoint(host: host, port: UInt16(address.port)))
         do { for listener in listeners { try await listener.open() } } catch { throw StartFailure.listener(error) }
-        // Before, the logs are not known yet that there are to read.
+        // The partitions to scrub are known only after joining.
         scrubber.start()
     }
 
     // MARK: Stop
 
-    /// Hands over what this broker leads and takes it out of every in-sync set, so that nobody waits for it when it stops.
-    /// Ends when the cluster does without it, or after `myelin.controlled.shutdown.timeout.ms`.
+    /// Performs a controlled shutdown: hands over leadership and leaves every in-sync set, so that no leader waits for
+    /// this broker once it stops. Returns when the controller lets it go, or after
+    /// `myelin.controlled.shutdown.timeout.ms`.
     public func leaveCluster() async {
         let home = BrokerShard.controllerShard
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
@@ -137,18 +138,19 @@ public final class BrokerNode: Sendable {
                 let shard = shards[home]
                 let milliseconds = Int64(shard.node.settings[.controlledShutdownTimeoutMilliseconds])
                 guard let membership = shard.membership else { return done.resume() }
-                // This broker may lead what it is written to.
+                // Flush the audit log first, because this broker may lead the partition that it goes to.
                 shard.endAudit { membership.leave(withinMilliseconds: milliseconds) { done.resume() } }
             }
         }
     }
 
-    /// Answers what is under way, makes everything durable, and closes the logs. The loops stay, for their owner to end.
+    /// Answers the requests in progress, makes everything durable, and closes the logs. The caller stops the event
+    /// loops.
     public func stop(drainingForMilliseconds milliseconds: Int64 = 5_000) async {
         await scrubber.stop()
         for listener in listeners { await listener.stopAccepting() }
         for index in shards.loops.indices { try? await shards.run(on: index) { $0.beginDraining() } }
-        // The connections of all listeners count together.
+        // The listeners share one connection count, so draining the first waits for all of them.
         await listeners[0].drain(withinMilliseconds: milliseconds)
         let home = BrokerShard.controllerShard
         if let worker = try? await shards.run(on: home, { $0.cleaner?.worker }) { await worker.stop() }

@@ -6,13 +6,13 @@ internal import Replication
 internal import Settings
 
 extension BrokerShard {
-    /// How long what this broker keeps in an internal topic may wait for its replicas: Kafka's `offsets.commit.timeout.ms`.
+    /// How long a write to an internal topic may wait for replication, like Kafka's `offsets.commit.timeout.ms`.
     private static let internalAppendMilliseconds: Int64 = 5_000
 
-    /// Writes a batch of this broker's own into a partition of an internal topic that it leads.
+    /// Appends a batch that this broker built to a partition of an internal topic that it leads.
     ///
-    /// - Parameter done: Told nil when every in-sync replica has the batch; at once, and nothing is written, while there are too
-    ///   few of them.
+    /// - Parameter done: Called with nil when every in-sync replica has the batch. If too few replicas are in sync, it
+    ///   is called at once with a failure and nothing is written.
     func appendInternal(_ batch: Batch, in partition: Partition, then done: @escaping (AppendFailure?) -> Void) {
         if let leader = partition.leader, leader.isUnderMinInSync { return done(.notEnoughReplicas) }
         guard batch.bytes.count <= Int(batchByteCountLimit) else { return done(.recordsTooLarge) }
@@ -27,7 +27,7 @@ extension BrokerShard {
 
     /// Writes records as one batch, as `appendInternal(_:in:then:)` does.
     ///
-    /// - Parameter producer: Whose transaction they are part of.
+    /// - Parameter producer: The producer whose transaction the records belong to, if any.
     func appendInternal(
         _ records: [(key: SharedBytes, value: SharedBytes?)], of producer: BatchProducer = .none,
         codec: Codec = .none, in partition: Partition,

@@ -7,12 +7,12 @@ package import StorageEngine
 
 extension BrokerShard {
     static let openingPauseMin: Int64 = 100
-    /// How often the data folder is asked whether space is back.
+    /// The interval between checks for free space while the disk is full.
     static let spaceCheckMilliseconds: Int64 = 500
-    /// Bytes that a crash would make recovery scan, above which a checkpoint is written.
+    /// A checkpoint is written once recovery after a crash would have to scan more bytes than this.
     static let checkpointByteCount: Int64 = 128 << 20
 
-    /// Starts what happens by the clock: retention, checkpoints, forgetting of producers.
+    /// Starts the periodic tasks: retention, checkpoints and the expiry of producers.
     private func startMaintenance() {
         schedule(afterMilliseconds: limits.retentionCheckMilliseconds) { [self] in
             maintainSoon(partitions.keys)
@@ -24,10 +24,10 @@ extension BrokerShard {
         }
     }
 
-    /// Lets go what partitions need not keep any more: after a trim, with other settings, on a full disk.
+    /// Applies retention to these partitions soon, for example after a trim, a change of settings, or on a full disk.
     func maintainSoon(_ ids: some Sequence<PartitionID>) { maintainNext(ids.sorted()[...]) }
 
-    /// One partition a turn of the loop, so that ten thousand of them do not hold up the shard.
+    /// Maintains one partition per turn of the loop, so that ten thousand of them do not hold up the shard.
     private func maintainNext(_ rest: ArraySlice<PartitionID>) {
         guard let id = rest.first else { return }
         schedule(afterMilliseconds: 0) { [self] in
@@ -38,7 +38,7 @@ extension BrokerShard {
 
     private func maintain(_ partition: Partition) {
         let wall = wallClock
-        // First: on a full disk nothing else may succeed before.
+        // Purge first: on a full disk the other steps may fail until space is freed.
         purge(partition)
         do throws(LogFault) {
             try partition.withLog { log throws(LogFault) in
@@ -54,7 +54,7 @@ extension BrokerShard {
         checkpointIfDue(partition)
     }
 
-    /// Removes the files that are out of service when `file.delete.delay.ms` is over; on a full disk at once.
+    /// Deletes the files of removed segments once `file.delete.delay.ms` has passed, or at once on a full disk.
     func purge(_ partition: Partition) {
         let wall = wallClock
         partition.withLog {
@@ -69,21 +69,21 @@ extension BrokerShard {
         }
     }
 
-    /// Bytes of files that are out of service and wait for `purge`: on a full disk they go first.
+    /// The size of the removed segments that wait for `purge`. On a full disk they are deleted first.
     package var removedByteCount: Int64 { partitions.values.reduce(0) { $0 + $1.log.removedByteCount(on: disk) } }
 
-    /// Bounds what recovery would have to scan.
+    /// Writes a checkpoint if recovery would otherwise have too much to scan.
     func checkpointIfDue(_ partition: Partition) {
         guard partition.log.byteCountBeyondCheckpoint > Self.checkpointByteCount else { return }
         do throws(LogFault) {
-            // What is captured under load is written by a later call; that it is still due brings us here again.
+            // Under load this only captures the state. The checkpoint stays due, so a later call writes it.
             try partition.writeCheckpoint(on: disk)
         } catch { noteFault(error) }
     }
 
     // MARK: Faults
 
-    /// Takes note of a fault that a log met; a full disk or a log out of service concerns every shard.
+    /// Reports a fault of a log. A full disk or a failed log affects every shard.
     func noteFault(_ fault: LogFault) {
         if case .disk(let fault) = fault, !fault.isOutOfSpace {
             return logger.error(
@@ -92,7 +92,7 @@ extension BrokerShard {
         ask(Self.controllerShard, { shard, reply in reply(shard.noteDirectoryFault(fault)) }, then: { (_: Void) in })
     }
 
-    /// The shard that looks after the data folder tells the others when its health changed.
+    /// Runs on the shard that owns the data folder, and tells the other shards if the folder's health has changed.
     private func noteDirectoryFault(_ fault: LogFault) {
         guard var directory = logDirectory else { return }
         let before = directory.health
@@ -148,7 +148,7 @@ extension BrokerShard {
 
     // MARK: Opening
 
-    /// Looks at the data folder, and removes what deleted partitions left.
+    /// Scans the data folder and removes the leftovers of deleted partitions.
     package func openDirectory() throws(StartFailure) {
         do throws(DiskFault) {
             let directory = try LogDirectory(on: disk)
@@ -165,17 +165,17 @@ extension BrokerShard {
         }
     }
 
-    /// Puts aside folders of partitions that the metadata does not assign to this broker.
+    /// Renames the folders of partitions that the metadata does not assign to this broker.
     ///
-    /// Only once the metadata holds this broker's registration: what a controller that lags behind says may be older than
-    /// the folder.
+    /// Call this only once the metadata contains this broker's registration. Until then the metadata may come from a
+    /// lagging controller and be older than the folders.
     package func putStraysAside() throws(DiskFault) {
         guard let directory = logDirectory else { return }
         let contents = try directory.scan(on: disk)
         noteStrays(contents.strays[...])
         for found in contents.partitions where found.topicName != TopicName.clusterMetadata {
             guard !isAssigned(found.partition) else { continue }
-            // A flipped bit in the file that names the topic must not take its records away.
+            // A flipped bit in the file that names the topic must not make the partition a stray.
             let topic = LogDirectory.topic(in: found.folder, on: disk) ?? found.partition.topic
             guard !isAssigned(PartitionID(topic: topic, index: found.partition.index)) else { continue }
             do throws(DiskFault) { try putAside(found.folder, of: topic) } catch { noteFault(.disk(error)) }
@@ -184,9 +184,9 @@ extension BrokerShard {
 
     private func isAssigned(_ id: PartitionID) -> Bool { image.partition(id)?.replicas.contains(node.id) == true }
 
-    /// Never deletes: a folder that no metadata speaks of may be all that is left of a topic.
+    /// Renames a stray folder. It is never deleted, because it may be all that is left of a topic.
     private func putAside(_ folder: String, of topic: TopicID) throws(DiskFault) {
-        // Topics of one name may follow one another.
+        // The new name includes the topic id, because a topic name can be reused.
         let target = LogDirectory.setAside(folder, of: topic, as: LogDirectory.straySuffix)
         guard !disk.exists(target) else { return }
         try disk.rename(folder, to: target)
@@ -194,7 +194,7 @@ extension BrokerShard {
         noteStrays([target])
     }
 
-    /// Finds out how much lies in folders that were put aside, one a turn of the loop.
+    /// Measures the size of stray folders, one per turn of the loop.
     private func noteStrays(_ folders: ArraySlice<String>) {
         guard let folder = folders.first else { return }
         schedule(afterMilliseconds: 0) { [self] in
@@ -203,18 +203,18 @@ extension BrokerShard {
         }
     }
 
-    /// Folders that belong to no partition any more and that nobody has removed, and the bytes in them. Known to the controller's
-    /// shard.
+    /// The stray folders that are still on disk, with their sizes in bytes. Only the controller's shard knows them.
     package var strays: [String: Int64] { (logDirectory?.strays ?? [:]).filter { disk.exists($0.key) } }
 
-    /// Makes room for a new topic where the folder of a deleted one of its name was left: it could not be opened when the topic was
-    /// deleted, so nobody removed it.
+    /// Renames the folder of a deleted topic to make room for a new topic of the same name. Such a folder is left
+    /// behind if it could not be opened when its topic was deleted.
     func putAsideLeftover(of former: TopicID, in folder: String) {
         guard isRegistered, image.topic(former) == nil else { return }
         ask(
             Self.controllerShard,
             { shard, reply in
-                // The question travels the way that the deletion has gone: whoever had the folder open has removed it by the answer.
+                // This follows the deletion through the mailboxes, so any shard that had the folder open has removed it
+                // by the time it answers.
                 shard.askAll({ $1(()) }) { (_: [Void]) in reply(shard.putAsideLeftoverNow(of: former, in: folder)) }
             }, then: { (_: Void) in })
     }
@@ -224,13 +224,13 @@ extension BrokerShard {
         do throws(DiskFault) { try putAside(folder, of: former) } catch { noteFault(.disk(error)) }
     }
 
-    /// Has every shard open its partitions and keep them from then on. Runs on the controller's shard.
+    /// Makes every shard open its partitions and start maintaining them. Runs on the controller's shard.
     ///
-    /// The question travels the way that the image has gone, and arrives behind it.
+    /// The request goes through the same mailboxes as the metadata image, so it arrives after the image.
     package func openPartitions(then done: @escaping () -> Void) {
         askAll({ shard, reply in
             shard.openAssignedPartitions()
-            // What the process before this one took out of service; a disk that is full needs more.
+            // Purge the segments that the previous process removed. A full disk also needs retention now.
             for partition in shard.partitions.values { shard.purge(partition) }
             if shard.directory == .full { shard.maintainSoon(shard.partitions.keys) }
             shard.startMaintenance()
@@ -238,7 +238,7 @@ extension BrokerShard {
         }) { (_: [Void]) in done() }
     }
 
-    /// Tries again after a pause that doubles while something is left out.
+    /// Retries the partitions that could not be opened, after a pause that doubles while any of them still fails.
     func openLeftOutSoon() {
         guard !isOpeningSoon else { return }
         isOpeningSoon = true
@@ -250,7 +250,7 @@ extension BrokerShard {
         }
     }
 
-    /// Tries again what could not be opened: the disk was full, or there were no descriptors left.
+    /// Retries the partitions that could not be opened, for example because of a full disk or a lack of descriptors.
     private func openLeftOut() {
         for (id, _) in metrics.unopened.sorted(by: { $0.key < $1.key }) {
             guard let topic = image.topic(id.topic), let partition = image.partition(id),
@@ -260,7 +260,7 @@ extension BrokerShard {
                 continue
             }
             let settings = PartitionSettings(configs, topic: topic.name)
-            // Others may have written to it meanwhile.
+            // Other replicas may have accepted records in the meantime.
             if let opened = open(id, topic: topic.name, settings, hasPast: true) {
                 assign(partition, to: opened)
             }
@@ -271,7 +271,7 @@ extension BrokerShard {
     private func openAssignedPartitions() {
         let start = now
         defer { metrics.recoveryNanoseconds = now.nanoseconds - start.nanoseconds }
-        // A node that is its own cluster has heard of no change, only what there is.
+        // A standalone node has received only the current image and no deltas, so apply it here.
         clientSubscriptions = image.clientMetrics()
         quotasChanged()
         securityChanged()
@@ -289,11 +289,11 @@ extension BrokerShard {
 
     // MARK: Closing
 
-    /// Makes everything durable and closes every log; afterwards the shard is of no use.
+    /// Makes everything durable and closes every log. The shard cannot be used afterwards.
     ///
-    /// - Returns: whether all of it worked.
+    /// - Returns: Whether every log was closed cleanly.
     package func close() -> Bool {
-        // A log that a failed synchronize put out of service closes without a word.
+        // A log that has failed to synchronize closes without throwing.
         var isClean = directory != .failed
         for (_, partition) in partitions.sorted(by: { $0.key < $1.key }) {
             partition.failPending(.shuttingDown)
@@ -321,7 +321,7 @@ extension BrokerShard {
         return isClean
     }
 
-    /// Writes down that the broker stopped in order, for its next registration.
+    /// Records the clean shutdown on disk, for the broker's next registration.
     package func leaveProofOfCleanShutdown() {
         guard let epoch = membership?.epoch else { return }
         membership = nil
@@ -334,7 +334,7 @@ extension BrokerShard {
 }
 
 extension Partition {
-    /// Bounds what recovery would have to scan, and the time until committed records can be read again.
+    /// Writes a checkpoint, which limits how much recovery scans and how long committed records stay unreadable.
     fileprivate func writeCheckpoint(on disk: any Disk) throws(LogFault) {
         let committed = highWatermark
         try withLog { log throws(LogFault) in
@@ -343,7 +343,7 @@ extension Partition {
         }
     }
 
-    /// Makes everything durable; the log serves nothing any more.
+    /// Makes everything durable and closes the log.
     fileprivate func close(on disk: any Disk) throws(LogFault) {
         let (committed, isWhole) = (highWatermark, !mustAskPeers)
         try withLog { log throws(LogFault) in

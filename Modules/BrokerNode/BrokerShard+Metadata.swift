@@ -8,13 +8,13 @@ internal import Primitives
 internal import StorageEngine
 
 extension BrokerShard {
-    /// Names of deleted topics that are remembered.
+    /// The most names of deleted topics that a shard remembers.
     private static let deletedNameCountMax = 10_000
 
-    /// Number of the shard that runs the controller of a node that is its own cluster.
+    /// The index of the shard that talks to the controller, and runs it in a standalone node.
     package static let controllerShard = 0
 
-    /// Hands a command to the controller. The reply comes when every shard works on what the command led to.
+    /// Submits a command to the controller. The reply comes once every shard has applied the resulting metadata.
     func command<Command: ControllerCommand>(
         _ command: Command, then continuation: @escaping (Result<Command.Outcome, SubmitRefusal>) -> Void
     ) {
@@ -23,7 +23,7 @@ extension BrokerShard {
             { shard, reply in
                 guard let port = shard.controllerPort else { return reply(.failure(.unavailable(nil))) }
                 port.submit(command) { result in
-                    // Publications travel the same mailboxes before this question, so they are applied when it is answered.
+                    // Publications are ahead of this in each mailbox, so they are applied before it is answered.
                     shard.askAll({ $1(()) }) { (_: [Void]) in reply(result) }
                 }
             }, then: continuation)
@@ -41,7 +41,7 @@ extension BrokerShard {
         return broker.isInControlledShutdown && !broker.isFenced
     }
 
-    /// Makes this shard's partitions what the metadata says.
+    /// Brings this shard's partitions in line with newly published metadata.
     func apply(_ publication: MetadataPublication) {
         let wasRegistered = isRegistered
         image = publication.image
@@ -49,7 +49,7 @@ extension BrokerShard {
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
         brokerEpoch = image.broker(node.id)?.epoch ?? brokerEpoch
         if isRegistered, !wasRegistered, !followsOrderlyStop {
-            // A copy of an earlier state: others have gone on since.
+            // The data folder is from an earlier run, and the other replicas have moved on since.
             for partition in partitions.values { partition.mustAskPeers = true }
         }
         if !publication.delta.losses.isEmpty { lossReports.becomeDue() }
@@ -59,7 +59,8 @@ extension BrokerShard {
             clientSubscriptions = image.clientMetrics()
         }
         let reconfigured = partitions(configuredBy: publication.delta.configs)
-        // Before any in-sync set is judged: by an old minimum a leader would take for committed what it alone has.
+        // Update the settings before any in-sync set is evaluated. With an outdated minimum, a leader could commit
+        // records that no other replica has.
         for partition in reconfigured {
             partition.settings = PartitionSettings(configs, topic: partition.topic)
         }
@@ -89,7 +90,7 @@ extension BrokerShard {
         return changed.isEmpty ? [] : partitions.values.filter { changed.contains($0.topic) }
     }
 
-    /// - Parameter hasPast: What is told may be true since long ago, of the process before this one.
+    /// - Parameter hasPast: Whether the assignment may date from before this process started.
     private func apply(
         _ delta: PartitionDelta, of topic: TopicDelta, _ settings: PartitionSettings, hasPast: Bool
     ) {
@@ -103,10 +104,10 @@ extension BrokerShard {
 
     // MARK: Partitions
 
-    /// Opens the log of a replica, made when it is new; it has no role yet.
+    /// Opens the log of a replica, creating it if necessary. The replica has no role yet.
     ///
-    /// - Parameter hasPast: The partition has been there for longer. A log that is made for it now does not lead before it was
-    ///   compared, even if the cluster believes in the one that it had before.
+    /// - Parameter hasPast: Whether the partition existed before. If so, a newly created log must be compared with the
+    ///   other replicas before it leads, even if the controller still considers this replica in sync.
     func open(
         _ id: PartitionID, topic: String, _ settings: PartitionSettings, hasPast: Bool
     ) -> Partition? {
@@ -122,11 +123,11 @@ extension BrokerShard {
             partition.isDoubtful = !log.damages.isEmpty
             let isWhole = followsOrderlyStop && log.recovery.wasClean && log.damages.isEmpty
             partition.mustAskPeers = wasHere ? !isWhole : hasPast
-            // Producers that do not know of the deletion yet go on counting.
+            // Producers that have not noticed the deletion continue their sequence numbers.
             if !wasHere, deletedNames.contains(topic) { partition.withLog { $0.admitUnknownProducers() } }
             partitions[id] = partition
             if !log.damages.isEmpty { repairer.enroll(partition) }
-            // What recovery found is not known to be durable before it has been synchronized.
+            // Recovered records are not known to be durable until they have been synchronized.
             markAwaited(partition)
             metrics.unopened[id] = nil
             note(diskRefuses: false, id)
@@ -136,8 +137,9 @@ extension BrokerShard {
             let hasFailedBefore = metrics.unopened.updateValue("\(topic)-\(id.index)", forKey: id) != nil
             note(diskRefuses: error.isRefusal, id)
             logger.error("partition \(topic)-\(id.index) cannot be opened: \(error)", limitedBy: "unopened \(id)")
-            // Another shard may be removing the folder of an earlier topic of this name, or descriptors be short for a moment: nobody
-            // else can lead meanwhile. What lies on a bad sector takes long to find again, and waits for the regular look.
+            // Retry soon, since no other broker can lead meanwhile and the cause may be brief: another shard is
+            // removing the folder of an earlier topic of this name, or descriptors are short. A bad sector is slow to
+            // read again, so that case waits for the periodic retry.
             if case .disk(let fault) = error {
                 noteFault(.disk(fault))
                 if fault.isUnreadable { return nil }
@@ -150,7 +152,7 @@ extension BrokerShard {
         }
     }
 
-    /// Whether logs that were closed have all that this broker acknowledged.
+    /// Whether cleanly closed logs can be trusted to hold everything that this broker acknowledged.
     private var followsOrderlyStop: Bool {
         node.stoppedInOrder && (!isRegistered || image.broker(node.id)?.followsOrderlyStop == true)
     }
@@ -172,16 +174,17 @@ extension BrokerShard {
         for id in partitions.keys.sorted() where id.topic == topic.id { deleteReplica(id) }
     }
 
-    /// Removes what was assigned elsewhere while this broker was away.
+    /// Deletes the replicas that were reassigned while this broker was down.
     ///
-    /// Not before its registration: until then it may be hearing of the past, in which a partition left that has come back since.
+    /// This must wait for the broker's registration. Until then it may be replaying old metadata, in which a partition
+    /// moved away that has since moved back.
     private func deleteDepartedReplicas() {
         for id in partitions.keys.sorted() {
             if let current = image.partition(id), !current.replicas.contains(node.id) { deleteReplica(id) }
         }
     }
 
-    /// Gives a replica up that the metadata does not assign to this broker any more, with its records.
+    /// Deletes a replica that is no longer assigned to this broker, including its records.
     private func deleteReplica(_ id: PartitionID) {
         guard let partition = partitions.removeValue(forKey: id) else { return }
         stopLeading(partition, because: image.partition(id) == nil ? .partitionGone : .notLeader)
@@ -198,7 +201,7 @@ extension BrokerShard {
         }
     }
 
-    /// Removes what this publication has deleted: one synchronize for all of it.
+    /// Removes the folders that this publication deleted, with one directory synchronize for all of them.
     private func removeDeleted() {
         guard !markedDeleted.isEmpty else { return }
         let folders = markedDeleted

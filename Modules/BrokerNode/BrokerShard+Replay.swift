@@ -9,20 +9,22 @@ internal import Transport
 internal import WireProtocol
 
 extension BrokerShard {
-    /// Before a piece that could not be read is tried again; doubles.
+    /// The first pause before a failed read is retried. It doubles with each attempt.
     private static let replayPauseMillisecondsMin: Int64 = 50
     private static let replayPauseMillisecondsMax: Int64 = 5_000
-    /// How long another replica may take to give a piece.
+    /// The timeout for fetching a piece from another replica.
     private static let replayAnswerMilliseconds: Int64 = 5_000
 
-    /// Hands out the batches of a partition that this shard leads, from its log start to its end, a piece a turn of the loop:
-    /// loading one partition must not hold up the shard. What cannot be read is tried again: the disk may give it later, or
-    /// another replica has it. What none has is passed over: what it said of some keys must not stop all others.
+    /// Passes every batch of a partition that this shard leads to `take`. It reads one piece per turn of the loop, so
+    /// that loading does not hold up the shard.
+    ///
+    /// A failed read is retried, because the disk may recover or another replica may have the records. Records that no
+    /// replica has are skipped, so that the loss of some keys does not block all the others.
     ///
     /// - Parameters:
-    ///   - isWanted: Asked before each piece; the replay ends, without `done`, when it is not.
-    ///   - take: Throws for a batch that makes no sense.
-    ///   - done: All that was replayed is committed: what is not yet could be gone with this leader.
+    ///   - isWanted: Checked before each piece. If it returns false, the replay ends without calling `done`.
+    ///   - take: Throws if it cannot decode a batch.
+    ///   - done: Called once everything replayed is committed. Uncommitted records could be lost with this leader.
     func replay(
         _ partition: Partition, while isWanted: @escaping () -> Bool, _ take: @escaping (Batch) throws -> Void,
         then done: @escaping () -> Void
@@ -53,7 +55,7 @@ extension BrokerShard {
                     self?.replayLater(replay, at: offset, pauseMilliseconds)
                 }
             case .failure(.disk(let fault)) where fault.isUnreadable:
-                // How much, nobody knows; and the disk may give it yet.
+                // The extent of the damage is unknown, and a later read may succeed.
                 var lost = LostRecords(offset..<partition.log.writtenOffset, of: replay, on: self)
                 lost.mayComeBack = true
                 return replayLost(lost) { [weak self] in self?.replayLater(replay, at: offset, pauseMilliseconds) }
@@ -72,10 +74,10 @@ extension BrokerShard {
         }
     }
 
-    /// Goes on with what other replicas have in the place of records that this one cannot read; it need not fit there, as a mend
-    /// has to. What none of them has is passed over.
+    /// Continues the replay with another replica's copy of the records that this one cannot read. Unlike a repair, the
+    /// copy need not fit into the damaged bytes. Records that no replica has are skipped.
     ///
-    /// - Parameter retry: Called when the records may come back.
+    /// - Parameter retry: Called if the records may become available later.
     private func replayLost(_ lost: LostRecords, retry: @escaping () -> Void) {
         let partition = lost.replay.partition
         guard let peer = lost.peers.first else {
@@ -106,15 +108,15 @@ extension BrokerShard {
     }
 }
 
-/// Records that a replay needs and this replica cannot read, and who may have them.
+/// Records that a replay needs but this replica cannot read, and the peers that may have them.
 private struct LostRecords {
     let replay: LogReplay
     let offsets: Range<Offset>
-    /// Those that have not been asked.
+    /// The peers that have not been asked yet.
     private(set) var peers: ArraySlice<NodeID>
-    /// What nobody has of them so far: from there on somebody can go on.
+    /// The offsets that no peer has supplied so far. The replay can resume at the upper bound.
     private(set) var missing: Range<Offset>
-    /// One that did not answer may have them.
+    /// Whether a retry may succeed, for example because a peer did not answer.
     var mayComeBack = false
 
     init(_ offsets: Range<Offset>, of replay: LogReplay, on shard: BrokerShard) {
@@ -123,7 +125,7 @@ private struct LostRecords {
         peers = replicas.filter { $0 != shard.node.id }[...]
     }
 
-    /// Takes what the next peer says: its batches, if they belong here.
+    /// Handles the answer of the next peer, and returns its batches if they belong in this log.
     mutating func accept(_ answer: Result<ReplicaAnswerBytes, RPCError>) -> SharedBytes? {
         peers.removeFirst()
         guard case .success(let answer) = answer else {
@@ -146,8 +148,8 @@ private struct LostRecords {
         missing = missing.lowerBound..<offset
     }
 
-    /// Whether batches are whole, and of epochs that can stand here: then they are the same records. Where an epoch begins inside
-    /// of what is damaged, this log need not know.
+    /// Whether the batches are intact and their epochs fit between those around the gap, which proves that they are the
+    /// same records. This log may not know where an epoch begins inside the damaged range.
     private func isHistory(_ bytes: SharedBytes) -> Bool {
         let log = replay.partition.log
         var epoch = offsets.lowerBound > log.logStartOffset ? log.epoch(of: offsets.lowerBound - 1) : .none
@@ -173,7 +175,7 @@ private struct LogReplay {
     let take: (Batch) throws -> Void
     let done: () -> Void
 
-    /// - Returns: the offset after what could be read.
+    /// - Returns: The offset after the last batch that was replayed.
     func replayBatches(_ bytes: SharedBytes, from offset: Offset, on shard: BrokerShard) -> Offset {
         var next = offset
         var batches = Batches(bytes)

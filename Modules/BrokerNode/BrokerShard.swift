@@ -24,64 +24,64 @@ package final class BrokerShard {
     let logger: EventLog
     /// Present on the shard that runs the controller.
     var controller: MetadataController?
-    /// The way to the active controller, present on the same shard of every broker.
+    /// The connection to the active controller. Present on `controllerShard` only.
     package var controllerPort: (any ControllerPort)?
-    /// On the same shard: what keeps the broker in the cluster.
+    /// Keeps the broker registered with the cluster. Present on `controllerShard` only.
     package var membership: Membership?
-    /// On the same shard, unless `log.cleaner.enable` says no.
+    /// The log cleaner. Present on `controllerShard` only, and only if `log.cleaner.enable` is true.
     var cleaner: Cleaner?
-    /// Present on the same shard: what is in the data folder, and whether it takes writes.
+    /// The contents and health of the data folder. Present on `controllerShard` only.
     var logDirectory: LogDirectory?
     /// The metadata this shard works on, and the offset of the first record that is not in it.
     package internal(set) var image = MetadataImage()
     var imageOffset = Offset.zero
     var configs: EffectiveConfigs
     var brokerEpoch = BrokerEpoch(-1)
-    /// The node is stopping: whoever waits is answered with what there is.
+    /// Whether the node is stopping. Waiting requests are then answered with whatever is available.
     private(set) var isDraining = false
     var writer = ByteWriter(capacity: 64 << 10)
-    /// Memory of the answers to produce requests for one partition, as most are.
+    /// A reusable response for produce requests that name a single partition, as most do.
     var singleAnswer = ProduceResponse.single
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     var groups: [PartitionIndex: GroupCoordinatorDriver] = [:]
-    /// Of the partitions of `__loss_manifest` that this shard leads.
+    /// One ledger for each partition of `__loss_manifest` that this shard leads.
     var lossLedgers: [PartitionID: LossLedger] = [:]
     var transactions: [PartitionIndex: TransactionCoordinatorDriver] = [:]
-    /// Calls to other brokers, for coordinators and leaders of transactions; none in a node without RPC.
+    /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
     var peerCalls: PeerCalls?
-    /// Checks records against their schemas; none in a node without threads.
+    /// Checks records against their schemas. Nil in a node without threads.
     var schemaAdmission: SchemaAdmission?
     var sessions: FetchSessions
     var directory = DirectoryHealth.healthy
-    /// Folders that are renamed and not removed yet.
+    /// The folders of deleted partitions that have been renamed but not yet removed.
     var markedDeleted: [String] = []
     var entropy: Entropy
     var metrics = ShardMetrics()
-    /// Producer ids of this shard that nobody has yet.
+    /// The producer ids that this shard can still hand out.
     var producerIDs: Range<Int64> = 0..<0
     var producerIDWaiters: [(Result<ProducerID, ProducerIDRefusal>) -> Void] = []
     let codecs = CodecWorkspace()
-    /// Whether any user or client id has a quota: while none has, quotas cost this one look.
+    /// Whether any user or client id has a quota. While none has, this check is all that quotas cost.
     var hasQuotas = false
-    /// Counts changes of quotas.
+    /// Incremented whenever quotas change.
     var quotaGeneration: UInt64 = 0
     let quotaWindows: QuotaWindows
-    /// What clients are asked to measure, as the metadata has it.
+    /// The client metrics subscriptions in the current metadata.
     var clientSubscriptions: [ClientMetricsSubscription] = []
-    /// Pushes expand to four times their largest size at most.
+    /// Limits a decompressed telemetry push to four times the maximum push size.
     private(set) lazy var telemetryDecompressor = Decompressor(
         limits: DecompressionLimits(outputBytesMax: 4 * limits.telemetryByteCountMax))
-    /// On the controller's shard: what takes connections in, once it does.
+    /// The listener that accepts connections, once it is bound. Present on `controllerShard` only.
     var listener: FrameListener?
-    /// What decides about access; nil: everybody may do everything.
+    /// Checks access rules. If nil, every client may do everything.
     var authorizer: Authorizer?
-    /// What writes down acts, logins and refusals; nil: nobody does.
+    /// Records changes, logins and refusals in the audit log. Nil if auditing is off.
     private(set) var auditing: Auditing?
-    /// Counts changes of access rules, roles and credentials.
+    /// Incremented whenever access rules, roles or credentials change.
     var securityGeneration: UInt64 = 0
-    /// What checks passwords and tokens; none in a node without sockets.
+    /// Verifies passwords and tokens. Nil in a node without sockets.
     var logins: LoginWorker?
-    /// Connections whose clients proved who they are.
+    /// The connections whose clients have authenticated.
     var loggedInConnections: [ObjectIdentifier: KafkaConnection] = [:]
     /// Connections that are not read because of a quota.
     var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
@@ -95,31 +95,32 @@ package final class BrokerShard {
     private var lastTicket: UInt64 = 0
     private var lastWatch: UInt64 = 0
     private var dirty: [Partition] = []
-    /// Memory that takes turns with `dirty`, so that a round does not allocate.
+    /// A spare buffer that is swapped with `dirty`, so that a round does not allocate.
     private var writing: [Partition] = []
     private var unsynchronized: [Partition] = []
-    /// Memory that takes turns with `unsynchronized`.
+    /// A spare buffer that is swapped with `unsynchronized`.
     private var synchronizable: [Partition] = []
-    /// Partitions with written records that nobody waits for, by the milliseconds after which `sweep` makes them durable.
+    /// Partitions with written records that no request waits for, keyed by the delay in milliseconds after which
+    /// `sweep` makes them durable.
     private var lazilySynchronized: [Int64: [Partition]] = [:]
-    /// Topics that were deleted since the start: producers may take the next one of the name for the same.
+    /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
     var deletedNames: Set<String> = []
-    /// Topics that are being made because clients asked about them, and who waits for each.
+    /// The topics that are being created automatically, each with the requests that wait for it.
     var creations: [String: [() -> Void]] = [:]
-    /// What is left out is opened again after this pause.
+    /// The pause before the next attempt to open the partitions that failed to open.
     var openingPause = openingPauseMin
     var isOpeningSoon = false
-    /// What the disk refuses of what partitions need, in the present leader epoch of each.
+    /// The partitions that the disk keeps refusing to open or write, in their current leader epoch.
     var refusals: [PartitionID: DiskRefusal] = [:]
-    /// Partitions where somebody waits until a deadline.
+    /// The partitions that have pending requests with a deadline.
     private var awaited: [Partition] = []
-    /// Orders of leaders to drop records, in turn.
+    /// The truncations that leaders have ordered, waiting to run one at a time.
     var discards = Deque<() -> Void>()
     /// When each synchronize in flight began.
     private var synchronizing: [DiskTicket: Instant] = [:]
-    /// When the process last went on after it had stood still: until then the disk owed nothing.
+    /// When the process last resumed after being suspended. Time before that does not count as a disk stall.
     var resumedAt: Instant?
-    /// For when the round is scheduled in which the controller looks at the clock.
+    /// The deadline of the timer that is set to wake the controller.
     private var controllerDeadline: Instant?
     private var outboxes: [[ShardWork]]
     private var completions: [DiskCompletion] = []
@@ -150,7 +151,7 @@ package final class BrokerShard {
 // MARK: Asking other shards
 
 extension BrokerShard {
-    /// The shard that owns a partition: neighbours in a topic lie on neighbouring shards, so each topic is spread evenly.
+    /// The shard that owns a partition. Consecutive partitions go to consecutive shards, which spreads a topic evenly.
     func shard(of partition: PartitionID) -> Int {
         let mixed = (partition.topic.low ^ partition.topic.high) &* 0x9e37_79b9_7f4a_7c15
         return Int((mixed >> 32 &+ UInt64(UInt32(bitPattern: partition.index.rawValue))) % UInt64(node.shardCount))
@@ -186,7 +187,7 @@ extension BrokerShard {
     }
 }
 
-/// Who waits for an answer. In a structure, as `ShardWork`.
+/// A callback that waits for an answer. It is wrapped in a struct for the same reason as `ShardWork`.
 private struct Continuation<Answer> {
     let run: (Answer) -> Void
 }
@@ -219,7 +220,7 @@ extension BrokerShard {
         for item in work { item.run(self) }
     }
 
-    /// Takes what the disk finished.
+    /// Runs the callbacks of completed disk operations.
     package func diskCompleted() {
         var taken: [DiskCompletion] = []
         swap(&taken, &completions)
@@ -235,8 +236,8 @@ extension BrokerShard {
         while let action = timers.takeDue(at: now) { action() }
     }
 
-    /// Ends a round: one write per partition, one synchronize per file, one hand-over per neighbour. The loop then flushes
-    /// each connection that was written to, once.
+    /// Ends a round with one write per partition, one synchronize per file and one hand-over per target shard. The loop
+    /// then flushes each connection that has output, once.
     package func endRound() {
         turnController()
         writeDirtyPartitions()
@@ -244,7 +245,7 @@ extension BrokerShard {
         beginSynchronizing()
         disk.flushSubmissions()
         for target in outboxes.indices where !outboxes[target].isEmpty {
-            // The memory leaves with the work; the next round is likely to have as much.
+            // The buffer is handed over with the work. The next round probably needs as much capacity.
             var work: [ShardWork] = []
             work.reserveCapacity(outboxes[target].count)
             swap(&work, &outboxes[target])
@@ -253,25 +254,25 @@ extension BrokerShard {
         if let deadline = timers.nextDeadline { driver.wake(at: deadline) }
     }
 
-    /// Makes sure that what was staged in `partition` is written when the round ends.
+    /// Schedules the staged appends of `partition` to be written when the round ends.
     func markDirty(_ partition: Partition) { dirty.append(partition) }
 
-    /// Makes sure that a synchronize of `partition` is considered when the round ends: somebody began to wait.
+    /// Notes that a request waits on `partition`, so that the end of the round considers a synchronize.
     func markAwaited(_ partition: Partition) {
         if partition.needsSynchronize { unsynchronized.append(partition) }
     }
 
-    /// Lets the controller, where it runs here, decide what waits.
+    /// Lets the controller, if it runs on this shard, process its pending work.
     private func turnController() {
         guard let controller else { return }
         if controller.hasWork || controller.nextDeadline <= now { controller.turn(at: wallClock, now: now) }
         scheduleController()
     }
 
-    /// Lets the controller take what its disk finished.
+    /// Lets the controller handle its completed disk operations.
     func controllerDiskCompleted() { controller?.turn(at: wallClock, now: now) }
 
-    /// Makes sure that a round ends when the controller has something to do by the clock.
+    /// Sets a timer so that a round runs at the controller's next deadline.
     private func scheduleController() {
         guard let deadline = controller?.nextDeadline, deadline != controllerDeadline else { return }
         controllerDeadline = deadline
@@ -279,7 +280,7 @@ extension BrokerShard {
         schedule(at: deadline) { [self] in if controllerDeadline == deadline { controllerDeadline = nil } }
     }
 
-    /// The node is stopping: ends long polls and hands groups and transactions over.
+    /// Prepares to stop: ends long polls and stops the group and transaction coordinators.
     package func beginDraining() {
         isDraining = true
         for coordinatorDriver in groups.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
@@ -287,7 +288,7 @@ extension BrokerShard {
         for partition in partitions.values { partition.wakeWatchers() }
     }
 
-    /// The loop is gone: whoever waits is let go unanswered, and with them what they hold, such as this shard.
+    /// Drops all pending callbacks after the loop has ended. This releases what they retain, including this shard.
     package func abandon() {
         timers = Timers()
         (diskWaiters, producerIDWaiters) = ([:], [])
@@ -303,7 +304,7 @@ extension BrokerShard {
     }
 
     private func writeDirtyPartitions() {
-        // Answers may stage more, as a group's does; a second pass takes those.
+        // A reply may stage more appends, as a group coordinator's does. The next pass writes those.
         while !dirty.isEmpty {
             swap(&dirty, &writing)
             for partition in writing {
@@ -317,10 +318,10 @@ extension BrokerShard {
         }
     }
 
-    /// Between two looks whose time is up.
+    /// The interval between checks for requests that have timed out.
     private static let deadlineMilliseconds: Int64 = 200
 
-    /// Makes sure that who waits for more than `partition` has is answered when his time is up.
+    /// Schedules the timeout check for requests that wait on `partition`.
     func watchDeadlines(of partition: Partition) {
         guard partition.hasDeadlines, !partition.isWatchedForDeadlines else { return }
         partition.isWatchedForDeadlines = true
@@ -337,7 +338,7 @@ extension BrokerShard {
         }
     }
 
-    /// Submits a synchronize for each partition where somebody waits for one; the others follow with the next sweep.
+    /// Submits a synchronize for each partition where a request waits for one. The others wait for the next sweep.
     private func beginSynchronizing() {
         guard !unsynchronized.isEmpty else { return }
         swap(&unsynchronized, &synchronizable)
@@ -360,12 +361,12 @@ extension BrokerShard {
         lazilySynchronized[milliseconds, default: []].append(partition)
     }
 
-    /// Makes durable what was written so long ago, though nobody waits for it.
+    /// Synchronizes the partitions whose delay has passed, although no request waits for them.
     private func sweep(after milliseconds: Int64) {
         for partition in lazilySynchronized.removeValue(forKey: milliseconds) ?? [] {
             partition.isSweepDue = false
             synchronize(partition, isOverdue: true)
-            // Where a synchronize could not even be begun.
+            // Try again later if the synchronize could not be started.
             synchronizeLater(partition)
         }
     }
@@ -402,7 +403,7 @@ extension BrokerShard {
         return DiskTicket(lastTicket)
     }
 
-    /// A number that names one watcher of partitions on this shard.
+    /// A new id for a watcher of partitions on this shard.
     func nextWatch() -> UInt64 {
         lastWatch += 1
         return lastWatch
@@ -426,6 +427,6 @@ extension BrokerShard {
 
     func cancel(_ timer: TimerID) { timers.cancel(timer) }
 
-    /// Since when the disk owes a synchronize; nil when none is in flight.
+    /// When the oldest synchronize in flight began, or nil if there is none.
     var oldestSynchronize: Instant? { synchronizing.values.min() }
 }

@@ -5,16 +5,16 @@ internal import RecordBatch
 
 /// The compression contexts of one shard, reused from batch to batch.
 struct CodecWorkspace {
-    /// For what clients send.
+    /// Decompresses the batches that clients send.
     let decompressor = Decompressor()
-    /// For batches of our own logs.
+    /// Decompresses the batches stored in this broker's logs.
     let storedDecompressor = Decompressor(limits: .stored)
     let compressor = Compressor()
     let validator: BatchValidator
 
     init() { validator = BatchValidator(decompressor: decompressor) }
 
-    /// All records of a batch of our own log.
+    /// Decodes all records of a stored batch.
     func records(of batch: Batch) throws(RecordsError) -> [Record] {
         var records = try Records(batch, using: storedDecompressor)
         return try records.remaining()

@@ -2,11 +2,11 @@
 
 internal import Primitives
 
-/// Goes with a deadline that moves: the next one of a coordinator.
+/// A timer that tracks a changing deadline, such as a coordinator's next one.
 final class DeadlineTimer {
     private var set: (id: TimerID, deadline: Instant)?
 
-    /// Calls `fire` at `deadline` instead of what was to be called before.
+    /// Calls `fire` at `deadline`, replacing the previous timer. A nil deadline cancels it.
     func follow(_ deadline: Instant?, on shard: BrokerShard, fire: @escaping () -> Void) {
         guard set?.deadline != deadline else { return }
         cancel(on: shard)

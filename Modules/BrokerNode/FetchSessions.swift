@@ -15,9 +15,9 @@ package struct FetchTarget: Sendable, Equatable {
     package var index: PartitionIndex
     package var fetchOffset: Offset
     package var byteCountMax: Int
-    /// The epoch the client believes in; `.none` when it does not say (KIP-320).
+    /// The leader epoch that the client knows, or `.none` if it sent none (KIP-320).
     package var currentLeaderEpoch: LeaderEpoch
-    /// Epoch of the last record the client has, for divergence checks; `.none` when it does not say (KIP-595).
+    /// The epoch of the client's last record, for divergence checks, or `.none` if it sent none (KIP-595).
     package var lastFetchedEpoch: LeaderEpoch
 
     package init(
@@ -33,7 +33,7 @@ package struct FetchTarget: Sendable, Equatable {
     }
 }
 
-/// The parts of an answer that make a partition worth repeating to a client that has heard of it before.
+/// The offsets last sent for a partition. An incremental response includes the partition again if they change.
 package struct FetchedState: Sendable, Equatable {
     package var highWatermark: Offset
     package var lastStableOffset: Offset
@@ -48,16 +48,16 @@ package struct FetchedState: Sendable, Equatable {
     }
 }
 
-/// Incremental fetch sessions of one shard (KIP-227): a client that polls hundreds of partitions names only changes, and is
-/// told only of partitions that have something new.
+/// The incremental fetch sessions of one shard (KIP-227). A client that polls hundreds of partitions sends only what
+/// changed, and receives only the partitions that have something new.
 ///
-/// Sessions belong to the shard whose connection made them; a client that arrives on another is told that the id is
-/// unknown and starts a new one, as the protocol provides.
+/// A session belongs to the shard of the connection that created it. A client that reconnects to another shard is told
+/// that the session is unknown and starts a new one, as the protocol provides.
 package struct FetchSessions {
     package struct Limits: Sendable {
         /// Sessions kept at once; Kafka's `max.incremental.fetch.session.cache.slots`.
         package var sessionCountMax = 1000
-        /// Partitions of all sessions together: bounds their memory at some 200 bytes each.
+        /// The most partitions in all sessions together. Each takes about 200 bytes.
         package var partitionCountMax = 500_000
         /// A session idle for longer gives up its place to a new one.
         package var idleMillisecondsMax: Int64 = 120_000
@@ -72,11 +72,11 @@ package struct FetchSessions {
         case topicNamingChanged
     }
 
-    /// What a request turned out to be.
+    /// The kind of a fetch request, with the partitions to read.
     package enum Fetch: Equatable {
-        /// Everything asked for is answered and nothing remembered.
+        /// A full fetch without a session.
         case sessionless([FetchTarget])
-        /// Everything asked for is answered and remembered under `session`.
+        /// A full fetch that opens `session`.
         case opening(session: Int32, [FetchTarget])
         /// All targets of the session are read; only partitions with news are answered.
         case incremental(session: Int32, [FetchTarget])
@@ -127,11 +127,11 @@ package struct FetchSessions {
 
     package var count: Int { sessions.count }
 
-    /// Takes a request into account and says which partitions to read.
+    /// Applies a fetch request to its session and returns the partitions to read.
     ///
     /// - Parameters:
     ///   - session: 0 for none.
-    ///   - epoch: −1 ends the session, 0 starts one, any other continues it and must be the next in order.
+    ///   - epoch: −1 ends the session and 0 starts one. Any other value continues it and must be the next in order.
     package mutating func begin(
         session id: Int32, epoch: Int32, targets: [FetchTarget], forgotten: [(FetchTopic, PartitionIndex)],
         usesTopicIDs: Bool, at now: Instant
@@ -156,7 +156,7 @@ package struct FetchSessions {
     ) -> Bool {
         let key = Key(topic: topic, index: index)
         guard sessions[id]?.entries[key] != nil else { return true }
-        // An error is repeated until it goes away: forgetting what was sent makes the next good answer news.
+        // An error is repeated until it clears. Resetting the state makes the next successful result count as new.
         let known = sessions[id]!.entries[key]!.sent
         sessions[id]!.entries[key]!.sent = failed ? FetchedState() : state
         return failed || recordByteCount > 0 || known != state
@@ -180,7 +180,7 @@ package struct FetchSessions {
         }
         for (topic, index) in forgotten { session.entries.removeValue(forKey: Key(topic: topic, index: index)) }
         partitionCount += session.entries.count - before
-        // Whoever is told so begins anew, and gets no session while there is no room.
+        // The client then starts over with a full fetch, and gets no session until there is room.
         guard partitionCount <= limits.partitionCountMax else {
             partitionCount -= session.entries.count
             sessions.remove(at: position)
@@ -215,7 +215,8 @@ package struct FetchSessions {
         partitionCount -= session.entries.count
     }
 
-    /// Gives up the longest idle session when all places are taken and it has been idle for long enough.
+    /// Makes room for a new session by evicting those idle the longest. Returns false if too few have been idle long
+    /// enough.
     private mutating func makeRoom(for partitions: Int, at now: Instant) -> Bool {
         while sessions.count >= limits.sessionCountMax || partitionCount + partitions > limits.partitionCountMax {
             guard

@@ -9,8 +9,8 @@ internal import RecordBatch
 internal import Replication
 internal import StorageEngine
 
-/// Drives the group coordinator of one partition of `__consumer_offsets`: loads it from the log, writes what it decides,
-/// hands its answers to those who asked, and keeps its time.
+/// Drives the group coordinator of one partition of `__consumer_offsets`. It loads the state from the log, appends the
+/// coordinator's records, delivers its replies and runs its timer.
 final class GroupCoordinatorDriver {
     private let partition: Partition
     private unowned let shard: BrokerShard
@@ -21,9 +21,9 @@ final class GroupCoordinatorDriver {
     private let timer = DeadlineTimer()
     private(set) var isLoaded = false
     private var isStopped = false
-    /// The one that is being taken, and those that came of it.
+    /// The event being handled, followed by the events that it caused.
     private var events = Deque<Event>()
-    /// Records of the log that this version does not know; kept in the log, skipped here.
+    /// The number of records of a type unknown to this version. They stay in the log and are skipped here.
     private(set) var unknownRecordCount: UInt64 = 0
 
     init(partition: Partition, shard: BrokerShard) {
@@ -40,22 +40,22 @@ final class GroupCoordinatorDriver {
         step(.requested(token, request))
     }
 
-    /// The marker of a producer's transaction is below the high watermark.
+    /// Tells the coordinator that the marker of a producer's transaction is below the high watermark.
     func transactionEnded(_ producerID: ProducerID, committed: Bool) {
         step(.transactionEnded(producerID, committed: committed))
     }
 
     func topicsDeleted(_ topics: [String]) { step(.topicsDeleted(topics)) }
 
-    /// Removes offsets of topics that were deleted while nobody coordinated these groups, or while the log took no records:
-    /// a later topic of the same name must not begin at them.
+    /// Removes the offsets of topics that were deleted while these groups had no coordinator, or while the log refused
+    /// appends. Consumers of a later topic with the same name must not start from them.
     func forgetDeletedTopics() {
         guard isLoaded, !isStopped else { return }
         let gone = coordinator.committedTopics.filter { shard.image.topic(named: $0) == nil }
         if !gone.isEmpty { topicsDeleted(gone.sorted()) }
     }
 
-    /// This broker does not coordinate these groups any more; everything pending is answered so.
+    /// Stops coordinating these groups. Pending requests are told that this broker is not the coordinator.
     func stop() {
         isStopped = true
         step(.resigned)
@@ -66,8 +66,8 @@ final class GroupCoordinatorDriver {
 
     private func step(_ event: Event) {
         events.append(event)
-        // Performing an effect can lead to the next event. It waits until all effects are performed: records are appended in the
-        // order that the coordinator has given them.
+        // An effect can cause another event. That event waits until all current effects are performed, so that records
+        // are appended in the order in which the coordinator produced them.
         guard events.count == 1 else { return }
         while let event = events.first {
             coordinator.step(event, at: shard.now, wall: shard.wallClock, into: &effects)
@@ -92,7 +92,7 @@ final class GroupCoordinatorDriver {
         }
     }
 
-    /// - Parameter producer: Whose transaction the records are part of.
+    /// - Parameter producer: The producer whose transaction the records belong to, if any.
     private func append(_ records: [GroupRecord], _ producer: BatchProducer, _ ticket: AppendTicket) {
         shard.appendInternal(records.map { $0.encoded() }, of: producer, in: partition) { [weak self] failure in
             self?.step(failure.map { .appendFailed(ticket, $0) } ?? .appended(ticket))
@@ -101,7 +101,8 @@ final class GroupCoordinatorDriver {
 
     // MARK: Loading
 
-    /// Replays the partition, then serves: once all is committed, because a member must not see offsets go back.
+    /// Replays the partition, and starts serving once all of it is committed, so that members never see offsets go
+    /// back.
     func load() {
         shard.replay(
             partition, while: { [weak self] in self?.isStopped == false },

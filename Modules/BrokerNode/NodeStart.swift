@@ -14,11 +14,11 @@ struct NodeStart: Sendable {
     let identity: BrokerIdentity
     let lock: DirectoryLock
     let diskMechanism: String
-    /// The way to the controllers of the cluster; nil: this node is a cluster of its own.
+    /// The connection to the cluster's controllers, or nil in a standalone node.
     private let controllerConnection: ControllerConnection?
     var isOwnCluster: Bool { controllerConnection == nil }
     private let folder: DataFolderIdentity
-    /// The registration that an orderly stop ended; nil after a crash.
+    /// The broker epoch at the last clean shutdown, or nil after a crash.
     private let previousEpoch: BrokerEpoch?
     private let settings: BrokerSettings
     private let limits: BrokerLimits
@@ -26,8 +26,8 @@ struct NodeStart: Sendable {
     private let log: EventLog
     private let seed: UInt64
 
-    /// Locks the data folder and finds out whose it is; a new one of a cluster's broker belongs to the cluster that its
-    /// controllers say.
+    /// Locks the data folder and reads its identity. A new folder of a broker in a cluster takes the cluster id from
+    /// the controllers.
     init(settings: BrokerSettings, dataDirectory: String, group: ShardLoopGroup, log: EventLog) async throws {
         self.settings = settings
         self.group = group
@@ -86,7 +86,7 @@ struct NodeStart: Sendable {
         }
     }
 
-    /// One shard for each loop, each with a disk of its own over the same folder.
+    /// Creates one shard for each loop. Each has its own `Disk` for the same data folder.
     func makeShards() async throws -> ShardSet {
         let shards = ShardSet(loops: group.loops)
         var entropy = Entropy(seed: seed)
@@ -118,7 +118,7 @@ struct NodeStart: Sendable {
         return shards
     }
 
-    /// Finds the metadata, here or at the controllers, and lets its publications reach every shard.
+    /// Opens the local controller or connects to the remote ones, and subscribes every shard to the metadata.
     func openController(_ shards: ShardSet) async throws {
         guard let controllerConnection else { return try await openOwnController(shards) }
         try await shards.run(on: BrokerShard.controllerShard) { shard in
@@ -150,7 +150,7 @@ struct NodeStart: Sendable {
         try await shards.loops[home].watch(descriptor: descriptor) { shards[home].controllerDiskCompleted() }
     }
 
-    /// Opens what the metadata assigns to each shard.
+    /// Opens the partitions that the metadata assigns to each shard, and starts the log cleaner.
     func openPartitions(_ shards: ShardSet) async throws {
         let home = BrokerShard.controllerShard
         try await shards.run(on: home) { try $0.openDirectory() }
@@ -220,9 +220,9 @@ struct NodeStart: Sendable {
         return bounds
     }
 
-    /// Prepares the broker's membership in its cluster. A node that is a cluster of its own joins at once; any other when
-    /// it is known where its peers reach it.
-    /// - Parameter bound: Where the listeners listen, in the order of the setting.
+    /// Prepares the broker's registration. A standalone node joins at once. Any other broker joins when its RPC address
+    /// is known.
+    /// - Parameter bound: The bound addresses of the listeners, in the order of the setting.
     func beginMembership(_ shards: ShardSet, at bound: [NetworkAddress]) async throws {
         let served = settings[.listeners].addresses
         let advertised = try (settings[.advertisedListeners] ?? settings[.listeners]).addresses.map { address in
@@ -246,7 +246,7 @@ struct NodeStart: Sendable {
 }
 
 extension ShardSet {
-    /// Makes the broker a member of its cluster; returns when it may lead and every shard knows.
+    /// Joins the cluster, and returns once the broker may lead and every shard knows that.
     func join(rpc: RPCEndpoint?) async throws {
         try await withCheckedThrowingContinuation { (done: CheckedContinuation<Void, any Error>) in
             loops[BrokerShard.controllerShard].execute {

@@ -11,9 +11,9 @@ internal import Transport
 /// Records found for a fetch, on their way to the connection's shard.
 enum FetchedRecords: Sendable {
     case none
-    /// In memory, because they are few or came from the device.
+    /// Records copied into memory, because they are small or had to be read from the device.
     case bytes(SharedBytes)
-    /// In the page cache: the connection sends them with `sendfile`.
+    /// Records in the page cache, which the connection sends with `sendfile`.
     case file(FileSlice)
 
     var byteCount: Int {
@@ -25,7 +25,7 @@ enum FetchedRecords: Sendable {
     }
 }
 
-/// A range of an open file, which may be closed before it is sent: the answer can wait for earlier ones.
+/// A range of a file. It has its own descriptor, because the log may close the file while the response is queued.
 struct FileSlice: Sendable {
     let lease: DescriptorLease
     let position: Int64
@@ -38,22 +38,22 @@ struct PartitionRead: Sendable {
     var highWatermark: Offset
     var lastStableOffset: Offset
     var logStartOffset: Offset
-    /// For a reader of committed records: transactions whose records it passes over.
+    /// The aborted transactions whose records a `read_committed` consumer must skip.
     var abortedTransactions: [AbortedTransaction] = []
-    /// Where the client's log parts from ours, when it does (KIP-595).
+    /// Where the client's log diverges from this one, if it does (KIP-595).
     var divergence: EpochEnd?
     /// A replica nearer to the client, which it should read from instead (KIP-392).
     var preferredReplica: NodeID?
 }
 
-/// Who reads, as far as it decides where records come from.
+/// The properties of a reader that decide which replica serves it and how far it may read.
 struct RecordReader: Sendable {
     let mayReadFollower: Bool
-    /// Up to the last stable offset, and with the aborted transactions (`isolation.level=read_committed`).
+    /// Whether the reader stops at the last stable offset and needs the aborted transactions (`read_committed`).
     var readsCommitted = false
-    /// Where the client is, if it says.
+    /// The client's rack, if it sent one.
     let rack: String?
-    /// Until when it waits while the disk is busy; then it is told that there is nothing yet.
+    /// How long the reader waits for a busy disk. After that it gets an empty result.
     var deadline = Instant.distantFuture
 
     /// A client, or this broker itself, that reads from leaders only.
@@ -67,7 +67,7 @@ enum ReadFailure: Error, Sendable {
     case unauthorized(ErrorCode)
     /// Another broker leads, and the client may not read from a follower.
     case notLeader
-    /// A follower that does not know yet that the offset is committed.
+    /// This replica is a follower and does not have the offset yet.
     case offsetNotAvailable
     case fencedLeaderEpoch
     case unknownLeaderEpoch
@@ -79,11 +79,11 @@ extension BrokerShard {
     static let copiedByteCountMax = 16 << 10
     /// Most bytes that one read from the device asks for; more come with the next fetch.
     static let coldByteCountMax = 1 << 20
-    /// Reads from the device that finding a place may take, before it is given up: index entries, then batch headers.
+    /// The most device reads of index entries and batch headers that one lookup may take before it fails.
     static let coldStepCountMax = 64
-    /// Before a read is tried again that found the memory for reads used up.
+    /// The pause before a read is retried that failed because the memory for reads was used up.
     private static let busyDiskMilliseconds: Int64 = 5
-    /// How long that may go on for who has no deadline of his own: shorter than clients wait for an answer.
+    /// The retry limit for reads without a deadline. It is below the clients' request timeout.
     private static let busyDiskMillisecondsMax: Int64 = 10_000
 
     /// Reads the batches of one partition from `target.fetchOffset` on.
@@ -93,7 +93,8 @@ extension BrokerShard {
         _ partition: Partition, _ target: FetchTarget, for reader: RecordReader = .ofLeader, byteCountMax: Int,
         minOneBatch: Bool, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
     ) {
-        // Before its log is known to be a beginning of the leader's, a follower may have what an unclean election gave up.
+        // Until its log is known to be a prefix of the leader's, a follower may hold records that an unclean election
+        // discarded.
         guard partition.isLeader || reader.mayReadFollower && partition.isMatched else {
             return reply(.failure(.notLeader))
         }
@@ -109,7 +110,8 @@ extension BrokerShard {
             read.preferredReplica = replica
             return reply(.success(read))
         }
-        // A follower hears of commits later than the leader: what it has and does not know committed is not an error.
+        // A follower learns of commits after the leader, so an offset that it has above its high watermark is not an
+        // error.
         if !partition.isLeader, target.fetchOffset > partition.highWatermark {
             let isHeld = target.fetchOffset <= partition.log.logEndOffset
             return reply(isHeld ? .success(read) : .failure(.offsetNotAvailable))
@@ -127,7 +129,7 @@ extension BrokerShard {
         let byteCountMax: Int
         let minOneBatch: Bool
         var read: PartitionRead
-        /// How often bytes may be found damaged on the way to an answer.
+        /// How many more times the read is retried after it finds damaged bytes.
         var attemptsLeft = 8
 
         var bound: Offset { reader.readsCommitted ? read.lastStableOffset : read.highWatermark }
@@ -155,7 +157,7 @@ extension BrokerShard {
         _ request: LocatedRead, _ refusal: ReadRefusal, reply: (Result<PartitionRead, ReadFailure>) -> Void
     ) {
         guard case .disk(let fault) = refusal, fault.isTemporary else { return reply(.failure(.log(refusal))) }
-        // The disk is busy and well: the client asks again, as after any wait.
+        // The disk is busy, not broken. The client gets an empty result and fetches again.
         var read = request.read
         read.abortedTransactions = []
         reply(.success(read))
@@ -178,7 +180,7 @@ extension BrokerShard {
 
     private func located(_ request: LocatedRead) throws(ReadRefusal) -> Located {
         guard let slice = try slice(for: request, byteCountMax: request.byteCountMax) else { return .here(.none, []) }
-        // What this process has neither written nor checked takes the way through memory, where it is checked.
+        // Bytes that this process has neither written nor verified are read into memory and verified there.
         if request.partition.log.isVerified(slice), let records = try cachedRecords(slice) {
             return .here(records, try aborted(in: slice, for: request))
         }
@@ -199,9 +201,9 @@ extension BrokerShard {
     /// Reads from the device.
     ///
     /// - Parameters:
-    ///   - deadline: From then on a busy disk is a fault like any other.
-    ///   - retry: Called a little later instead of `reply` when the reads in flight hold all the memory that there is for them.
-    ///     The file may be closed by then: the place has to be found anew.
+    ///   - deadline: After this, a busy disk is reported like any other fault.
+    ///   - retry: Called after a short pause, instead of `reply`, if other reads hold all the memory for reads. The
+    ///     file may be closed by then, so the caller must locate the bytes again.
     func readDevice(
         _ file: FileID, at position: Int64, count: Int, until deadline: Instant, retry: @escaping () -> Void,
         reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
@@ -222,9 +224,10 @@ extension BrokerShard {
     /// Until when a read that begins now may wait for a busy disk.
     var busyDiskDeadline: Instant { now.advanced(byMilliseconds: Self.busyDiskMillisecondsMax) }
 
-    /// Repeats `operation` after each read that it needs from the device; the reply comes in this round if it needs none.
+    /// Runs `operation`, and repeats it after each device read that it asks for. If it needs none, the reply comes in
+    /// this round.
     ///
-    /// - Parameter deadline: Of waiting for a busy disk; nil for `busyDiskDeadline`.
+    /// - Parameter deadline: How long to wait for a busy disk. Nil means `busyDiskDeadline`.
     func warming<Value>(
         stepsLeft: Int = coldStepCountMax, until deadline: Instant? = nil,
         _ operation: @escaping () throws(ReadRefusal) -> Value, reply: @escaping (Result<Value, ReadRefusal>) -> Void
@@ -259,7 +262,7 @@ extension BrokerShard {
         }
     }
 
-    /// The slice's records when no device has to be waited for.
+    /// The slice's records if they are in the page cache, otherwise nil.
     private func cachedRecords(_ slice: LogSlice) throws(ReadRefusal) -> FetchedRecords? {
         if slice.byteCount > Self.copiedByteCountMax, let descriptor = disk.descriptor(of: slice.file),
             disk.isCached(slice.file, at: slice.position, count: slice.byteCount)
@@ -283,7 +286,7 @@ extension BrokerShard {
         _ slice: LogSlice, for request: LocatedRead, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
     ) {
         request.partition.withLog { $0.doubt(slice) }
-        // All of it anew: by then another broker may lead.
+        // Start the whole read again, because another broker may lead by then.
         let retry = { [self] in
             read(
                 request.partition, request.target, for: request.reader, byteCountMax: request.byteCountMax,
@@ -301,7 +304,8 @@ extension BrokerShard {
         }
     }
 
-    /// Answers with what came from the device, if it is what was written; else looks again, where the damage is known now.
+    /// Replies with the bytes from the device if they are intact. Otherwise it repeats the lookup, which now knows of
+    /// the damage.
     private func checked(
         _ bytes: SharedBytes, of slice: LogSlice, for request: LocatedRead,
         reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
@@ -322,18 +326,19 @@ extension BrokerShard {
         locate(next, reply: reply)
     }
 
-    /// Whether bytes of a slice are what was written; if not, the damage is known and its repair begins.
+    /// Whether the bytes of a slice are intact. If not, the damage is recorded and its repair begins.
     func verify(_ bytes: SharedBytes, of slice: LogSlice, in partition: Partition) throws(ReadRefusal) -> Bool {
         try partition.withLog { log throws(ReadRefusal) in try log.verify(bytes, of: slice, on: disk) }
     }
 
-    /// Compares the epoch a client believes in with ours (KIP-320).
+    /// Compares the client's leader epoch with this replica's (KIP-320).
     func checkEpoch(_ epoch: LeaderEpoch, of partition: Partition) -> ReadFailure? {
         guard epoch != .none, epoch != partition.leaderEpoch else { return nil }
         return epoch < partition.leaderEpoch ? .fencedLeaderEpoch : .unknownLeaderEpoch
     }
 
-    /// A live in-sync follower in the reader's rack that has the record it asks for; nil when the leader is as near.
+    /// A live in-sync follower in the reader's rack that has `offset`. Nil if there is none or the leader is in that
+    /// rack.
     private func nearerReplica(of partition: Partition, holding offset: Offset, to reader: RecordReader) -> NodeID? {
         guard let rack = reader.rack, rack != node.rack, let leader = partition.leader,
             node.settings[.fetchesFromNearestReplica]
@@ -358,16 +363,17 @@ extension BrokerShard {
 }
 
 extension BrokerShard {
-    /// Reads a piece of a log of our own, up to what is written, for replay.
+    /// Reads one piece of a local log for a replay, including records above the high watermark.
     func readForReplay(
         _ partition: Partition, from offset: Offset, reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
     ) {
         readChecked(partition, from: offset, byteCountMax: Self.coldByteCountMax) { reply($0.map(\.bytes)) }
     }
 
-    /// Whole batches in memory that are what was written, up to what is written; empty at the end of the log.
+    /// Reads whole batches into memory and verifies them, including those above the high watermark. The result is empty
+    /// at the end of the log.
     ///
-    /// - Parameter byteCountMax: At least one batch always comes.
+    /// - Parameter byteCountMax: The first batch is returned even if it is larger.
     func readChecked(
         _ partition: Partition, from offset: Offset, byteCountMax: Int, attemptsLeft: Int = 8,
         until deadline: Instant? = nil,

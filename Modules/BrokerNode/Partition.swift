@@ -6,7 +6,7 @@ internal import RecordBatch
 internal import Replication
 package import StorageEngine
 
-/// When a produced batch counts as taken; Kafka's `acks`.
+/// When a produced batch is acknowledged: Kafka's `acks`.
 enum RequiredAcks: Int16, Sendable {
     /// The client waits for no answer.
     case none = 0
@@ -16,11 +16,11 @@ enum RequiredAcks: Int16, Sendable {
     case all = -1
 }
 
-/// What an append is to wait for, how long, and where it may go.
+/// The conditions of an append: which acknowledgement it waits for, for how long, and at which offset it may go.
 struct AppendTerms: Sendable {
     let acks: RequiredAcks
     let deadline: Instant
-    /// Where the log has to end; nil: anywhere.
+    /// The append is refused unless the log ends at this offset. Nil accepts any end.
     var expectedEnd: Offset?
 }
 
@@ -32,9 +32,9 @@ struct ProducedBatch: Sendable, Equatable {
     let logStartOffset: Offset
 }
 
-/// One replica of a partition on this broker: its log, its role, its high watermark, and everyone who waits for either.
+/// One replica of a partition on this broker: its log, its role, its high watermark, and the requests that wait on it.
 ///
-/// Confined to its shard. Appends are staged during a round; `endRound` writes them together and answers.
+/// It is confined to its shard. Appends are staged during a round, and `endRound` writes and answers them together.
 package final class Partition {
     typealias ProduceReply = (Result<ProducedBatch, ProduceFailure>) -> Void
 
@@ -57,7 +57,7 @@ package final class Partition {
         let reply: ProduceReply
     }
 
-    /// Records of a leader that are written here and not yet durable, and how to say that they are.
+    /// Records from the leader that are not yet durable here, and the callback that acknowledges them.
     private struct Replicated {
         let nextOffset: Offset
         let reply: (AppendAnswer) -> Void
@@ -68,62 +68,63 @@ package final class Partition {
     /// This broker.
     let node: NodeID
     package private(set) var log: PartitionLog
-    /// Present while this broker leads; then `follower` is not.
+    /// Present while this broker leads. `follower` is nil during that time.
     private(set) var leader: LeaderReplica?
     private(set) var follower: FollowerReplica?
-    /// When this broker began to lead; of no meaning while it does not.
+    /// When this broker became the leader. Meaningless while it follows.
     private(set) var leadingSince = Instant(nanoseconds: 0)
-    /// The latest one heard of, from the metadata or from a leader.
+    /// The latest leader epoch seen in the metadata or in a leader's frame.
     package private(set) var leaderEpoch = LeaderEpoch.none
     var settings: PartitionSettings { didSet { log.configuration = settings.log } }
     /// First offset that consumers may not read yet. Never goes back while this broker leads.
     package private(set) var highWatermark: Offset
     /// End of the log when this broker began to lead, or opened it. Clients may have been told any offset up to here.
     private var recoveredOffset: Offset
-    /// Clients that asked for the end, and where the high watermark has to be before they are answered.
+    /// Requests that wait for the high watermark to reach `end`.
     private var endWaiters: [(end: Offset, deadline: Instant, reply: (Bool) -> Void)] = []
 
     private var staged: [Staged] = []
-    /// Memory that takes turns with `staged`, so that a round does not allocate.
+    /// A spare buffer that is swapped with `staged`, so that a round does not allocate.
     private var spare: [Staged] = []
     private var waiting: [Waiting] = []
     /// Index of the first entry of `waiting` that is still unanswered.
     private var waitingStart = 0
-    /// Tells the followers of a partition that has some.
+    /// Sends records to the followers. Nil unless this broker leads and the partition has followers.
     unowned(safe) var replicator: Replicator? {
         didSet { written = replicator == nil ? nil : written ?? WrittenBatches() }
     }
-    /// What the round has written, for followers; nil where there are none.
+    /// The batches written in this round, kept for the followers. Nil if there are no followers.
     private(set) var written: WrittenBatches?
-    /// Is told of damage in the log.
+    /// Notified when the log has damage.
     unowned(safe) var repairer: Repairer?
-    /// The log has damage that other replicas may not have: this one is not to count as in sync.
+    /// Whether the log has damage that other replicas may not have. If so, this replica must not count as in sync.
     package internal(set) var isDoubtful = false
-    /// The leader of this epoch has compacted what is damaged here otherwise: only a new copy of its log is whole again.
+    /// The epoch whose leader has compacted the damaged range differently. Only a fresh copy of that leader's log can
+    /// repair this replica.
     var unmendableIn: LeaderEpoch?
-    /// A crash, or a change of the files while nobody ran, may have taken records that were acknowledged: the other replicas
-    /// are asked before this one leads.
+    /// Whether this replica must check with the others before it leads. A crash, or a change to the files while the
+    /// broker was down, may have lost acknowledged records.
     var mustAskPeers = false
-    /// The shard looks from time to time whose deadlines are over.
+    /// Whether the shard has scheduled a timeout check for this partition.
     var isWatchedForDeadlines = false
-    /// Where the log of a leader ended when it compared: all that earlier ones may have acknowledged lies before.
+    /// The leader's log end when it compared logs. Everything that earlier leaders acknowledged lies below it.
     private var comparison = (epoch: LeaderEpoch.none, end: Offset.zero)
-    /// With all before it, whatever was lost here has come back.
+    /// Once this replica safely holds everything below this offset, it has recovered whatever it lost.
     private var recoveryEnd: Offset?
-    /// In which an order that may lose records made this replica lead, and for which it asks the others.
+    /// The last epoch in which an unclean election chose this replica, so that it checks with the others only once.
     var uncleanEpoch = LeaderEpoch.none
     private var replicated: [Replicated] = []
-    /// How many of `replicated` are staged and not yet in the file: the last ones.
+    /// How many entries at the end of `replicated` are staged but not yet written.
     private var stagedReplicatedCount = 0
     private var watchers: [(id: UInt64, readsCommitted: Bool, wake: () -> Void)] = []
-    /// What the coordinators of producers were asked, and have not answered, about transactions that begin here.
+    /// The unanswered requests to transaction coordinators about transactions that begin on this partition.
     var verifications: [ProducerID: PendingVerification] = [:]
     /// Present from the first batch that was checked against a schema.
     var schemaChecks: SchemaChecks?
     private var isSynchronizing = false
-    /// The shard synchronizes it soon, though nobody waits for that.
+    /// Whether the shard has scheduled a lazy synchronize for this partition.
     var isSweepDue = false
-    /// The shard removes files of it when their delay is over.
+    /// Whether the shard has scheduled the deletion of this partition's removed segments.
     var isPurgeDue = false
     /// What was written since the node started, duplicates not counted, for metrics.
     private(set) var appendedByteCount: UInt64 = 0
@@ -133,7 +134,8 @@ package final class Partition {
     var fetchedByteCount: UInt64 = 0
     var rates = PartitionRates()
 
-    /// A replica whose role is not known yet: it follows, and serves nothing above what was committed when it last said so.
+    /// Creates a replica whose role is not known yet. It starts as a follower, with the last high watermark that it
+    /// stored.
     init(id: PartitionID, topic: String, node: NodeID, log: PartitionLog, settings: PartitionSettings) {
         self.id = id
         self.topic = topic
@@ -150,12 +152,12 @@ package final class Partition {
 
     var folder: String { log.folder }
 
-    /// Bytes that are only in memory from which a synchronize begins though no client waits for it: a larger one would hold up
-    /// the other partitions on the disk.
+    /// With `write.caching`, a synchronize starts once this many bytes are unsynchronized. A larger synchronize would
+    /// hold up the other partitions on the disk.
     private static let cachedByteCountMax: Int64 = 16 << 20
 
-    /// Whether a synchronize would make somebody's wait shorter: a producer's for its answer or a consumer's for records. With
-    /// `write.caching` nobody waits for the disk.
+    /// Whether a producer, consumer or leader is waiting for a synchronize. With `write.caching` none of them waits for
+    /// the disk, and only the number of unsynchronized bytes counts.
     private var isSynchronizeWanted: Bool {
         guard !settings.writeCaching else { return log.unsynchronizedByteCount >= Self.cachedByteCountMax }
         return waitingStart < waiting.count || !watchers.isEmpty || !endWaiters.isEmpty || !replicated.isEmpty
@@ -165,9 +167,9 @@ package final class Partition {
 // MARK: Append
 
 extension Partition {
-    /// Stages a batch that has been validated; `reply` is called when it is as safe as `acks` asks.
+    /// Stages a validated batch. `reply` is called when the batch is as safe as `acks` requires.
     ///
-    /// - Parameter header: To be stored instead of the batch's own, with a checksum that fits.
+    /// - Parameter header: A header, with a matching checksum, to store instead of the batch's own.
     func append(
         _ batch: Batch, header: BatchHeader?, _ terms: AppendTerms, logAppendTime: Timestamp, at wall: Timestamp,
         reply: @escaping ProduceReply
@@ -188,7 +190,8 @@ extension Partition {
                 terms: terms, reply: reply))
     }
 
-    /// Another end is told when it is committed: until then it may be lost with this leader, and the client cannot read up to it.
+    /// Refuses an append. With `acks=all`, an unexpected log end is reported only once it is committed. Until then it
+    /// could be lost with this leader, and the client cannot read up to it.
     private func refuse(_ refusal: AppendRefusal, _ terms: AppendTerms, _ reply: @escaping ProduceReply) {
         guard case .endOffsetChanged(let end) = refusal, terms.acks == .all else {
             return reply(.failure(.refused(refusal)))
@@ -201,10 +204,10 @@ extension Partition {
             baseOffset: appended.baseOffset, logAppendTime: logAppendTime, logStartOffset: log.logStartOffset)
     }
 
-    /// Stages the end of a producer's transaction; as `append`.
+    /// Stages the marker that ends a producer's transaction, like the `append` for batches.
     ///
-    /// A question to the coordinator that is under way for this producer was about the transaction that ends: its answer
-    /// lets nothing in any more.
+    /// A verification in flight for this producer was about the transaction that now ends, so its answer must not admit
+    /// any more batches.
     func append(
         _ marker: TransactionMarker, _ terms: AppendTerms, at wall: Timestamp, reply: @escaping ProduceReply
     ) {
@@ -215,7 +218,7 @@ extension Partition {
         } catch {
             return reply(.failure(.refused(error)))
         }
-        // One that is asked again later asks about the next transaction.
+        // A verification that waits to be retried is kept, because the retry asks about the next transaction.
         if verifications[marker.producerID]?.isResting == false { verifications[marker.producerID] = nil }
         staged.append(
             Staged(
@@ -226,9 +229,9 @@ extension Partition {
     /// Whether the round has staged something that is not yet written.
     var hasStaged: Bool { !staged.isEmpty || stagedReplicatedCount > 0 }
 
-    /// Writes what the round staged and answers those who wait for no more than that.
+    /// Writes what the round staged, and answers the appends that do not wait for the high watermark.
     ///
-    /// - Returns: the fault that made appends of this round void; every one of them has been answered.
+    /// - Returns: The fault that made appends of this round fail. Each of those has been answered.
     func writeStaged(on disk: any Disk, at now: Instant) -> LogFault? {
         guard hasStaged else { return nil }
         var round: [Staged] = []
@@ -245,7 +248,7 @@ extension Partition {
             fault = error
         }
         for append in round {
-            // Where a segment change lay between two writes, the first may have succeeded.
+            // If the segment rolled during the round, the appends before the roll may have succeeded.
             if let fault, append.nextOffset > log.writtenOffset {
                 append.reply(.failure(.storage(fault)))
                 continue
@@ -265,7 +268,7 @@ extension Partition {
         return fault
     }
 
-    /// Lets the other replicas know what is in the file now; what a leader sent and a fault made void is refused.
+    /// Tells replication what has been written. After a fault, it refuses the leader's appends that were lost.
     private func noteWritten(_ fault: LogFault?, at now: Instant) {
         if fault != nil {
             follower?.discarded(logEnd: log.logEndOffset)
@@ -279,7 +282,7 @@ extension Partition {
         noteDurable()
     }
 
-    /// Refuses what a leader sent and is not in the log after all, and what was told with it.
+    /// Fails the pending replies to the leader whose records are no longer in the log.
     private func refuseVoid() {
         let void = replicated.filter { $0.nextOffset > log.logEndOffset }
         guard !void.isEmpty else { return }
@@ -287,7 +290,7 @@ extension Partition {
         for entry in void { entry.reply(.failed) }
     }
 
-    /// Lets go of what the round has written; who has not been sent it gets it from the log.
+    /// Releases this round's batches. Followers that still need them are served from the log.
     func forgetWritten() { written?.removeAll() }
 
     private func count(_ written: Staged) {
@@ -297,7 +300,7 @@ extension Partition {
         appendedBatchCount += 1
     }
 
-    /// Whether somebody waits who has said for how long.
+    /// Whether any pending request has a deadline.
     var hasDeadlines: Bool { waitingStart < waiting.count || !endWaiters.isEmpty }
 
     private var hasPending: Bool {
@@ -321,7 +324,7 @@ extension Partition {
         for entry in unreplicated { entry.reply(.failed) }
     }
 
-    /// Answers appends whose client has waited long enough. The records stay, and may be committed later.
+    /// Fails the requests whose deadline has passed. Their records stay in the log and may be committed later.
     func failOverdue(at now: Instant) {
         let unended = endWaiters.filter { $0.deadline <= now }
         endWaiters.removeAll { $0.deadline <= now }
@@ -338,9 +341,9 @@ extension Partition {
 // MARK: Durability and visibility
 
 extension Partition {
-    /// Starts making written records durable when somebody waits for that, or when `isOverdue`.
+    /// Starts a synchronize if a request waits for one, or if `isOverdue`.
     ///
-    /// - Returns: true when a synchronize was submitted under `ticket`.
+    /// - Returns: Whether a synchronize was submitted under `ticket`.
     func beginSynchronize(
         on disk: any Disk, ticket: @autoclosure () -> DiskTicket, isOverdue: Bool
     ) throws(LogFault) -> Bool {
@@ -351,7 +354,7 @@ extension Partition {
         return isSynchronizing
     }
 
-    /// Whether records are written that are not durable and for which nothing is in flight.
+    /// Whether some written records are not yet durable and no synchronize is in flight.
     var needsSynchronize: Bool { !isSynchronizing && log.needsSynchronize }
 
     func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
@@ -360,7 +363,8 @@ extension Partition {
         if let fault { failPending(.storage(.failed(fault))) } else { noteDurable() }
     }
 
-    /// All records below are as safe on this broker as the topic asks: `write.caching` is content with memory.
+    /// The end of the records that are as safe here as the topic requires: durable, or just written with
+    /// `write.caching`.
     var safeOffset: Offset { settings.writeCaching ? log.writtenOffset : log.durableOffset }
 
     private func noteDurable() {
@@ -368,21 +372,22 @@ extension Partition {
             leader?.synchronized(safeOffset)
             raiseHighWatermark()
         } else {
-            // What the leader said was committed is here now.
+            // Records that the leader has reported as committed may have arrived now.
             raiseHighWatermark()
             noteRecovery()
             answerReplicated()
         }
     }
 
-    /// Each leader begins by comparing. A new one may not know yet what is committed.
+    /// Records the leader's log end from the comparison that starts each epoch. The high watermark is not enough,
+    /// because a new leader may not know yet what is committed.
     func noteComparison(_ header: AppendHeader) {
         guard header.order == .compare, header.leaderEpoch >= comparison.epoch else { return }
         let known = header.leaderEpoch == comparison.epoch ? comparison.end : .zero
         comparison = (header.leaderEpoch, max(known, header.previous.offset))
     }
 
-    /// Takes note that the log here is a beginning of the leader's.
+    /// Notes that this log is a prefix of the leader's.
     func agreed(with header: AppendHeader) {
         guard mustAskPeers, header.leaderEpoch == comparison.epoch else { return }
         recoveryEnd = max(comparison.end, header.highWatermark)
@@ -394,10 +399,10 @@ extension Partition {
         (mustAskPeers, recoveryEnd) = (false, nil)
     }
 
-    /// Follows the leader's or the follower's part in what is committed, and tells everyone who waits for it.
+    /// Raises the high watermark to what the leader or follower state has committed, and notifies the waiting requests.
     private func raiseHighWatermark() {
         guard let committed = leader?.highWatermark ?? follower?.highWatermark else { return answerWaiting() }
-        // What a leader sent may be staged here, and the disk may refuse it yet.
+        // The leader's records may only be staged here, and their write can still fail.
         let reached = min(committed, log.writtenOffset)
         guard reached > highWatermark else { return answerWaiting() }
         let stableBefore = lastStableOffset
@@ -409,7 +414,7 @@ extension Partition {
         replicator?.hasNews(self)
     }
 
-    /// First offset that readers of committed records may not have yet.
+    /// The first offset that `read_committed` consumers may not read yet.
     var lastStableOffset: Offset { log.lastStableOffset(below: highWatermark) }
 
     private var accepted: AppendAnswer {
@@ -423,17 +428,17 @@ extension Partition {
         }
     }
 
-    /// Calls `reply` once the end of the partition is no lower than any that was told before a restart: at once, but for
-    /// the moment in which what recovery found is synchronized, here and at the followers. False when that fails, or this
-    /// broker stops leading first.
+    /// Calls `reply` once the high watermark is at least as high as any that clients saw before a restart. That is
+    /// immediate, except while the recovered records are still being synchronized here and on the followers. `reply`
+    /// gets false if that fails or this broker stops leading first.
     func awaitRecoveredEnd(_ reply: @escaping (Bool) -> Void) {
         awaitEnd(recoveredOffset, until: .distantFuture, reply)
     }
 
-    /// As `awaitRecoveredEnd`, and where no other replica is waited for, also for records that producers with `acks=1` have been
-    /// told of and the disk has not confirmed. False also when it takes longer than until `deadline`.
+    /// Like `awaitRecoveredEnd`, but a leader that commits alone also waits for records that were acknowledged with
+    /// `acks=1` and are not yet durable. `reply` also gets false if `deadline` passes.
     ///
-    /// Kafka answers OFFSET_NOT_AVAILABLE at once after a restart (KIP-207), which not all clients retry.
+    /// Kafka instead answers OFFSET_NOT_AVAILABLE after a restart (KIP-207), which not all clients retry.
     /// - SeeAlso: docs/decisions/0004-group-commit.md
     func awaitAcknowledgedEnd(until deadline: Instant, _ reply: @escaping (Bool) -> Void) {
         awaitEnd(leader?.commitsAlone == true ? log.writtenOffset : recoveredOffset, until: deadline, reply)
@@ -474,7 +479,7 @@ extension Partition {
 // MARK: Roles
 
 extension Partition {
-    /// Begins to lead in the assignment's epoch, after `follow` has ended what was before.
+    /// Becomes the leader in `epoch`. The caller must already have ended the previous role with `stopLeading`.
     func lead(in epoch: LeaderEpoch, _ assignment: Assignment, _ replication: ReplicationSettings, at now: Instant) {
         if leader == nil { rates = PartitionRates() }
         follower = nil
@@ -487,13 +492,13 @@ extension Partition {
         raiseHighWatermark()
     }
 
-    /// Serves the followers' part in an epoch.
+    /// Becomes a follower in `epoch`.
     func follow(in epoch: LeaderEpoch) {
         precondition(epoch >= leaderEpoch, "epoch \(epoch) after \(leaderEpoch) of \(folder)")
         leader = nil
         leaderEpoch = epoch
         replicator = nil
-        // What coordinators answer was asked before another led, who may have written the marker meanwhile.
+        // Pending verifications are now stale, because the new leader may write the transaction's marker.
         verifications = [:]
         if follower == nil { follower = FollowerReplica(leaderEpoch: epoch, highWatermark: highWatermark) }
         follower?.follow(epoch)
@@ -506,21 +511,21 @@ extension Partition {
         raiseHighWatermark()
     }
 
-    /// What a follower is to be sent next; nil when that is nothing.
+    /// The next append to send to a follower, or nil if there is none.
     func nextAppend(to follower: NodeID, byteCountMax: Int) -> AppendPlan? {
         leader?.nextAppend(to: follower, byteCountMax: byteCountMax, epochs: log)
     }
 
-    /// A header that tells a follower of a higher high watermark or log start; nil when it knows.
+    /// A header that tells a follower of a higher high watermark or log start, or nil if it is up to date.
     func announcement(to follower: NodeID) -> AppendHeader? { leader?.announcement(to: follower, epochs: log) }
 
-    /// Takes what a follower says of its log.
+    /// Handles a follower's answer to an append.
     func acknowledged(_ answer: ReplicaAnswer, by follower: NodeID, at now: Instant) {
         leader?.acknowledged(from: follower, answer.answer, in: answer.leaderEpoch, at: now, epochs: log)
         raiseHighWatermark()
     }
 
-    /// What the follower makes of an append, as its log stands.
+    /// Decides how this follower responds to an append, given the state of its log.
     func decide(_ header: AppendHeader) -> FollowerDecision {
         guard var replica = follower.take() else { return .answer(.fenced(current: leaderEpoch)) }
         let decision = replica.decide(on: header, status: status, epochs: log)
@@ -530,7 +535,7 @@ extension Partition {
         return decision
     }
 
-    /// Takes note that records were dropped from the log, as its leader ordered.
+    /// Updates the state after the log was truncated on the leader's order.
     func discarded() {
         follower?.discarded(logEnd: log.logEndOffset)
         highWatermark = min(highWatermark, log.logEndOffset)
@@ -538,7 +543,7 @@ extension Partition {
         refuseVoid()
     }
 
-    /// Stages what a leader sent; `reply` is called when it is durable, or void.
+    /// Stages batches from the leader. `reply` is called when they are durable or have failed.
     func appendReplicated(
         _ batches: SharedBytes, _ header: AppendHeader, at wall: Timestamp, reply: @escaping (AppendAnswer) -> Void
     ) {
@@ -571,14 +576,14 @@ extension Partition {
 
     func unwatch(_ id: UInt64) { watchers.removeAll { $0.id == id } }
 
-    /// Lets every long poll on this partition look again, or only those that read what is not committed.
+    /// Wakes the long polls on this partition. Those with `read_committed` are woken only if `isStableToo`.
     func wakeWatchers(isStableToo: Bool = true) {
         let woken = watchers
         for watcher in woken where isStableToo || !watcher.readsCommitted { watcher.wake() }
     }
 
-    /// Runs an operation of the log. Whatever has moved the log start, or has made records durable, the leader and its followers
-    /// hear of it; where it puts the log out of service, whoever waits for more than he has is told.
+    /// Runs a log operation, then updates the followers if the log start or the durable offset moved. It also reports
+    /// damage to the repairer, and fails all pending requests if the log has failed.
     func withLog<Result, Failure: Error>(
         _ operation: (inout PartitionLog) throws(Failure) -> Result
     ) throws(Failure) -> Result {
@@ -599,6 +604,6 @@ extension Partition {
 
     package func beginScrub(after segment: Offset?) -> SegmentScrub? { withLog { $0.beginScrub(after: segment) } }
 
-    /// Takes what verifying a segment has found.
+    /// Records the result of scrubbing a segment.
     package func note(_ scrub: SegmentScrub) { withLog { $0.note(scrub) } }
 }

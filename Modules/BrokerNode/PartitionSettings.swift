@@ -16,14 +16,14 @@ struct PartitionSettings: Sendable {
     var timestampBeforeMillisecondsMax: Int64
     var timestampAfterMillisecondsMax: Int64
     var writeCaching: Bool
-    /// Replicas that are copied to no faster than the rates of the brokers say (KIP-73).
+    /// The replicas whose replication is limited by the brokers' throttle rates (KIP-73).
     var leaderThrottled: ThrottledReplicas
     var followerThrottled: ThrottledReplicas
-    /// In-sync replicas without which nothing is acknowledged by all.
+    /// The fewest in-sync replicas with which `acks=all` writes are accepted.
     var inSyncReplicasMin: Int
     var compacts: Bool
     var deletes: Bool
-    /// Clients may not write to it.
+    /// Whether this is an internal topic, which clients may not write to.
     var isInternal: Bool
     /// nil: records are not checked against schemas.
     var schemas: SchemaSettings?
@@ -60,11 +60,11 @@ struct PartitionSettings: Sendable {
         compaction.lagMillisecondsMax = Int64(configs[.compactionLagMillisecondsMax, of: topic])
         compaction.deleteRetentionMilliseconds = Int64(configs[.deleteRetentionMilliseconds, of: topic])
         log.compaction = compaction
-        // Only closed segments are compacted: one must close in time.
+        // Only closed segments are compacted, so the active one must roll within the maximum lag.
         log.segmentMilliseconds = min(log.segmentMilliseconds, compaction.lagMillisecondsMax)
     }
 
-    /// What a batch that arrives now must keep to.
+    /// The rules for a batch that arrives at `wall`.
     func batchRules(at wall: Timestamp) -> BatchRules {
         guard !stampsAppendTime else { return BatchRules(batchBytesMax: batchBytesMax, requiresKeys: compacts) }
         return BatchRules(

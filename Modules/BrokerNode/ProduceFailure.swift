@@ -12,25 +12,25 @@ enum ProduceFailure: Error, Sendable {
     case unknownTopicID
     case unauthorized(ErrorCode)
     case invalidAcks
-    /// Not exactly one batch, or bytes that are none.
+    /// The bytes are not exactly one well-formed batch.
     case malformed(DecodeError)
     case invalid(BatchRefusal)
     /// Records fail the topic's schema validation. Nothing was written.
     case invalidRecords(InvalidRecords)
     /// Why schema validation could not finish. Nothing was written, and the producer should try again.
     case validationUndecided(String)
-    /// Part of a transaction, without the transactional id that would tell whose.
+    /// The batch is transactional, but the request has no transactional id.
     case noTransactionalID
     /// Only brokers write control batches.
     case controlBatch
-    /// What the transaction coordinator says of a batch that would begin a transaction here, in the words of the client's
-    /// version; or that a coordinator is not ready.
+    /// The transaction coordinator refused the first batch of a transaction, or a coordinator is not ready. The code is
+    /// one that the client's request version knows.
     case coordinator(ErrorCode)
-    /// Only the broker writes there.
+    /// The topic is internal, and only brokers write to it.
     case internalTopic
-    /// Another broker leads the partition, or nobody does.
+    /// Another broker leads the partition, or it has no leader.
     case notLeader
-    /// The client asks for acknowledgement by all, and too few replicas are in sync. Nothing was written.
+    /// The client asked for `acks=all`, and too few replicas are in sync. Nothing was written.
     case notEnoughReplicas(inSync: Int, min: Int)
     case refused(AppendRefusal)
     case storage(LogFault)
@@ -43,7 +43,7 @@ enum ProduceFailure: Error, Sendable {
 }
 
 extension ProduceFailure {
-    /// What a coordinator makes of it.
+    /// This failure as it is reported to a coordinator.
     var appendFailure: AppendFailure {
         switch self {
         case .timedOut: .timedOut

@@ -10,18 +10,18 @@ package protocol ShardDriver: AnyObject {
     var wallClock: Timestamp { get }
     /// Runs `work` on another shard, after all that was posted there before.
     func post(_ work: [ShardWork], to shard: Int)
-    /// Calls `BrokerShard.timePassed()` at `deadline` or soon after; an earlier call replaces a later one.
+    /// Calls `BrokerShard.timePassed()` at `deadline` or soon after. An earlier deadline replaces a later one.
     func wake(at deadline: Instant)
 }
 
-/// Work that one shard hands to another; carries sendable values only.
+/// Work that one shard hands to another. It captures sendable values only.
 ///
-/// A closure in a structure: in an array of closures each would get an allocation of its own besides.
+/// The closure is wrapped in a struct because an array of bare closures costs an extra allocation for each.
 package struct ShardWork: Sendable {
     let run: @Sendable (BrokerShard) -> Void
 }
 
-/// Something that only its own loop touches, carried through another loop unseen.
+/// A value that passes through other loops but is only accessed on its own.
 struct LoopConfined<Value>: @unchecked Sendable {
     // Proof of @unchecked: `value` is read only by the shard that made it, which `home` checks.
     private let stored: Value

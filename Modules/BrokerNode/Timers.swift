@@ -37,12 +37,12 @@ struct Timers {
     mutating func cancel(_ timer: TimerID) {
         actions[timer.rawValue] = nil
         dropCancelled()
-        // Long polls that end early leave dead entries; rebuilding keeps the heap within twice what is alive.
+        // Long polls that end early leave dead entries. Rebuilding keeps the heap within twice the live timers.
         guard heap.count > 64, heap.count > 2 * actions.count else { return }
         heap = Heap(heap.unordered.filter { actions[$0.id] != nil })
     }
 
-    /// The action of one timer that is due, removed.
+    /// Removes one timer that is due and returns its action.
     mutating func takeDue(at now: Instant) -> (() -> Void)? {
         dropCancelled()
         guard let first = heap.min, first.deadline <= now else { return nil }

@@ -7,7 +7,7 @@ internal import Settings
 internal import Transport
 internal import WireProtocol
 
-/// One thing that a client must be allowed before its request is worked on.
+/// A permission that a client needs before its request is handled.
 struct AccessNeed: Hashable, Sendable {
     let operation: AccessOperation
     let kind: ResourceKind
@@ -29,13 +29,13 @@ struct AccessNeed: Hashable, Sendable {
     }
 }
 
-/// What requests of a method need.
+/// The permissions that the requests of a method need.
 struct AccessNeeds<Request: Message>: Sendable {
     let of: @Sendable (Request) -> [AccessNeed]
 
     init(_ needs: @escaping @Sendable (Request) -> [AccessNeed]) { of = needs }
 
-    /// Every client may ask: the answer tells it nothing, or what it may see.
+    /// No permission is needed. The response reveals nothing, or only what the client may see.
     static var nothing: Self { Self { _ in [] } }
 
     static func cluster(_ operation: AccessOperation) -> Self { Self { _ in [.cluster(operation)] } }
@@ -51,7 +51,7 @@ struct AccessNeeds<Request: Message>: Sendable {
 /// What the client of one request may do.
 struct ClientAccess: Sendable {
     let client: ClientIdentity
-    /// nil: everybody may do everything.
+    /// If nil, every client may do everything.
     let authorizer: Authorizer?
 
     func allows(_ need: AccessNeed) -> Bool {
@@ -61,10 +61,10 @@ struct ClientAccess: Sendable {
         return authorizer.allows(client, need.operation, need.kind, need.name)
     }
 
-    /// Whether access rules do not count for the client.
+    /// Whether the client is exempt from access rules.
     var isUnlimited: Bool { authorizer?.isSuper(client) ?? true }
 
-    /// Takes out of a list what the client may not see.
+    /// Removes the items that the client may not describe.
     func keepDescribable<Item>(_ items: inout [Item], _ kind: ResourceKind, _ name: (Item) -> String) {
         guard authorizer != nil else { return }
         items.removeAll { !allows(AccessNeed(.describe, kind, name($0))) }
@@ -75,7 +75,7 @@ struct ClientAccess: Sendable {
     }
 }
 
-/// The methods of the admin catalogue, each behind the gate: no handler is called for a client that may not ask.
+/// Registers admin methods with an access check, so that no handler runs for an unauthorized client.
 struct GuardedMethods {
     private(set) var service: RPCService
     private let admin: AdminService
@@ -116,7 +116,7 @@ extension AdminService {
         return ClientAccess(client: client, authorizer: authorizer)
     }
 
-    /// Refusals of requests that would change something are written down with what they wanted to change.
+    /// Audits the refusal of a read-only method. A refused change is audited elsewhere, together with its details.
     fileprivate func auditRefusal(of method: MethodDescriptor, _ client: ClientIdentity, _ refusal: RPCError) async {
         await ask { shard, reply in
             shard.audit(
@@ -127,7 +127,7 @@ extension AdminService {
 }
 
 extension RPCError {
-    /// The same whether or not there is such a resource.
+    /// The error for a missing permission. It does not reveal whether the resource exists.
     fileprivate init(refusing need: AccessNeed, to client: ClientIdentity) {
         let resource = need.kind == .cluster ? "the cluster" : "\(need.kind.word) '\(need.name)'"
         let rule = AccessControlEntry(

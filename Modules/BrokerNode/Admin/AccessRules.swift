@@ -30,7 +30,7 @@ extension AccessFilter {
 }
 
 extension AccessControlEntry {
-    /// A rule that names neither pattern type nor host is literal and for every host, as with Kafka's tools.
+    /// As in Kafka's tools, the pattern type defaults to literal and the host to all hosts.
     init(_ rule: Admin.AccessRule) throws(RPCError) {
         let parts = try AccessFilter(rule)
         let match = parts.match == .any ? .literal : ResourcePattern.Match(rawValue: parts.match.rawValue)

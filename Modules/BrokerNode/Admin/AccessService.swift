@@ -72,8 +72,8 @@ extension AdminService {
         return Admin.RoleAlterResponse()
     }
 
-    /// The values of `validateOnly` that a command is sent with which changes all that is asked or nothing: its parts can fail
-    /// alone, so all are checked before the first is done.
+    /// The `validateOnly` values of the passes for an all-or-nothing change. The parts of a command can fail
+    /// separately, so the first pass validates all of them before the second applies them.
     private static func passes(_ validateOnly: Bool) -> [Bool] { validateOnly ? [true] : [true, false] }
 
     @discardableResult

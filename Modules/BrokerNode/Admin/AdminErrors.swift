@@ -9,8 +9,8 @@ internal import Settings
 internal import StorageEngine
 internal import WireProtocol
 
-// The only place where refusals become errors of the RPC. They start from Kafka's code, so that both front ends say no to
-// the same things for the same reason.
+// The only place where refusals become RPC errors. They are derived from Kafka's error codes, so that both front ends
+// refuse the same things for the same reasons.
 
 extension RPCError {
     /// A refusal that Kafka clients know by `code`.
@@ -18,7 +18,7 @@ extension RPCError {
         self.init(RPCErrorCode(code), message, remedy: remedy, reason: code.name)
     }
 
-    /// There is no topic of this name; names the one that was probably meant, where every client may see all.
+    /// The error for an unknown topic. It suggests a similar name, but only if there are no access rules.
     static func unknownTopic(_ name: String, in image: MetadataImage) -> RPCError {
         if let problem = TopicName.problem(of: name) {
             return RPCError(kafka: .invalidTopicException, problem.description)
@@ -61,7 +61,7 @@ extension RPCError {
             remedy: "Try again in a moment; 'myelin partition list' shows who leads.")
     }
 
-    /// Nobody has registered with this id.
+    /// No broker is registered with this id.
     static func unknownBroker(_ id: NodeID) -> RPCError {
         RPCError(
             kafka: .brokerIDNotRegistered, "there is no broker \(id)",

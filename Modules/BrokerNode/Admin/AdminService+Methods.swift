@@ -5,7 +5,7 @@ internal import Transport
 internal import WireProtocol
 
 extension AdminService {
-    /// A handler for each method of the catalogue, with what it needs, and for what brokers ask each other.
+    /// The RPC service: every admin method with the permissions it needs, and the methods between brokers.
     var rpcService: RPCService {
         var service = RPCService()
         if identity.settings.isAudited { service.afterChange = { [self] in await audit($0) } }
@@ -124,7 +124,7 @@ extension AdminService {
         }
         methods.on(Admin.groupOffsetReset, reset) { [self] request, access in
             if request.selection.isEmpty, access.authorizer != nil {
-                // Only a rehearsal tells which topics that are.
+                // Only a validation run reveals which topics the reset would affect.
                 var validation = request
                 validation.validateOnly = true
                 let topics = Set(try await groupOffsetReset(validation).partitions.map(\.topic))

@@ -8,17 +8,17 @@ public import Transport
 public import WireProtocol
 
 extension BrokerNode {
-    /// Answers every method of the admin catalogue (`Admin.methods`), and takes the records of other brokers' leaders, on
-    /// `host` and `port` (0: any free one).
+    /// Starts the RPC server on `host` and `port`, where port 0 picks a free one. It serves every admin method
+    /// (`Admin.methods`) and receives records from the leaders on other brokers.
     ///
-    /// Drain the server before the node is stopped: its calls need the shards.
+    /// Drain the server before stopping the node, because its calls need the shards.
     ///
     /// - Parameters:
-    ///   - group: Its loops carry the connections; give the node's own.
-    ///   - security: How callers prove who they are.
-    ///   - process: What `ClusterInfo` and `Metrics` tell of the process; give the same as to `metricsText`.
-    ///   - onStopRequest: Begins the orderly stop of the process, as SIGTERM does, and returns at once; an operator asks for
-    ///     it by `Admin.brokerStop`. nil: such requests are refused.
+    ///   - group: The loops that run the connections. Pass the node's own group.
+    ///   - security: How callers authenticate.
+    ///   - process: The facts that `ClusterInfo` and `Metrics` report. Pass the same value as to `metricsText`.
+    ///   - onStopRequest: Called for `Admin.brokerStop`. It must begin an orderly stop of the process, as SIGTERM does,
+    ///     and return at once. If it is nil, such requests are refused.
     public func startAdminServer(
         host: String, port: Int, on group: ShardLoopGroup, security: RPCServerSecurity = RPCServerSecurity(),
         process: ProcessFacts = ProcessFacts(),
@@ -36,12 +36,12 @@ extension BrokerNode {
     }
 }
 
-/// Answers the admin catalogue from the shards of one broker, and for what others store or coordinate by asking them.
+/// Serves the admin methods from this broker's shards, and asks other brokers about what they store or coordinate.
 ///
-/// A request with `localOnly` is one that another broker passed on: it is answered from this broker alone.
+/// A request with `localOnly` was forwarded by another broker and is answered from this broker alone.
 ///
-/// A handler runs on the global pool, asks the shards through their mailboxes and waits for the answer. The work itself is
-/// that of the Kafka front end: both call the same operations of `BrokerShard`. Records travel by `Clients.session` only.
+/// Handlers run on the global executor and reach the shards through their mailboxes. They call the same `BrokerShard`
+/// operations as the Kafka front end. Records are produced and fetched only through `Clients.session`.
 /// - SeeAlso: docs/decisions/0010-admin-service.md
 final class AdminService: Sendable {
     let shards: ShardSet
@@ -81,12 +81,12 @@ extension AdminService {
         }
     }
 
-    /// Hands a command to the controller; its records are durable and every shard works on them when this returns.
+    /// Submits a command to the controller. On return, its records are durable and every shard has applied them.
     func command<Command: ControllerCommand>(_ command: Command) async throws(RPCError) -> Command.Outcome {
         try await decided { $0.command(command, then: $1) }
     }
 
-    /// Waits for what the controller says to commands of its shard.
+    /// Runs `question` on the controller's shard, and turns a failure of the controller into an `RPCError`.
     func decided<Answer: Sendable>(
         _ question: @escaping @Sendable (BrokerShard, @escaping (Result<Answer, ControllerFailure>) -> Void) -> Void
     ) async throws(RPCError) -> Answer {

@@ -5,10 +5,10 @@ internal import Primitives
 internal import WireProtocol
 
 extension AdminService {
-    /// Moves of a plan that is only shown.
+    /// The most moves in a plan that is only shown, not applied.
     private static let plannedMoveCountMax = 1_000
-    /// Partitions in motion at a time: each costs every broker a share of its disk and network, and a crowd of them is done
-    /// no sooner. Who wants more asks again when some are done.
+    /// The most partitions that move at once. Each move costs disk and network bandwidth, so more would not finish
+    /// sooner. The caller repeats the request to start further moves.
     static let movesInMotionMax = 50
 
     func balance(_ request: Admin.BalanceRequest) async throws -> Admin.BalanceResponse {
@@ -35,7 +35,7 @@ extension AdminService {
             throw RPCError(kafka: refusal.kafkaCode, refusal.message, remedy: refusal.remedy)
         }
         if !request.validateOnly, !request.undo {
-            // The first moves begin now, the next ones when somebody asks again.
+            // Start the first moves now. The caller repeats the request to start the next ones.
             _ = try await command(BalanceStep(moveCountMax: Self.movesInMotionMax, evens: false))
         }
         let held = await image().topicsByName().flatMap(\.partitions).filter { $0.replicas.contains(request.brokerID) }
@@ -47,7 +47,7 @@ extension AdminService {
 }
 
 extension NodeView {
-    /// What each partition weighs, as far as its leader said.
+    /// The load of each partition, as far as its leader has reported it.
     fileprivate func loads() -> [PartitionLoad] {
         image.topicsByName().flatMap { topic in
             topic.partitions.indices.map { index in

@@ -7,7 +7,7 @@ internal import StorageEngine
 internal import WireProtocol
 
 extension AdminService {
-    /// What this broker alone knows. Other brokers ask for it.
+    /// Reports this broker's local state to another broker.
     func brokerState(_ request: Admin.BrokerStateRequest) async -> Admin.BrokerStateResponse {
         let view = await ownView()
         let free = await ask { $1($0.freeByteCount) }
@@ -47,7 +47,7 @@ extension Admin.ReplicaState {
 }
 
 extension BrokerShard {
-    /// Room on the disk; nil where the file system does not say.
+    /// The free space on the disk, or nil if the file system does not report it.
     var freeByteCount: Int64? {
         do throws(DiskFault) {
             return try disk.freeByteCount()

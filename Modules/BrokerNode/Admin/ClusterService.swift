@@ -63,7 +63,7 @@ extension AdminService {
         }
     }
 
-    /// The level of a feature, and what all brokers can.
+    /// The finalized level of a feature, and the range of levels that all brokers support.
     func feature(_ range: FeatureRange, _ image: MetadataImage) -> Admin.FeatureInfo {
         let ranges = image.brokers().compactMap { broker in broker.features.first { $0.name == range.name } } + [range]
         return .with {

@@ -49,7 +49,7 @@ extension AdminService {
         return response
     }
 
-    /// The broker that knows the settings of a resource better than this one: itself.
+    /// The broker to forward to, if the resource is another broker. Only that broker knows all its settings.
     private func otherBroker(_ resource: Admin.ConfigResource, _ localOnly: Bool) -> NodeID? {
         guard !localOnly, resource.type == .broker, let id = Int32(resource.name), NodeID(id) != identity.id else {
             return nil
@@ -77,7 +77,7 @@ extension AdminService {
             return try await peers.ask(broker, in: await image(), Admin.configExplain, forwarded)
         }
         guard let entry = try await entries(of: request.resource, named: [request.name]).first else {
-            // Defaults of all brokers hold only what was set; the rest comes from each broker.
+            // The cluster-wide defaults list only settings that were set. Other values depend on the broker.
             throw RPCError(
                 .notFound, "\(request.name) is not set as a default of all brokers",
                 remedy: "Ask about one broker: 'myelin config explain \(request.name) --broker \(identity.id)'.")
@@ -86,7 +86,8 @@ extension AdminService {
         return .with { $0.entry = shown[0] }
     }
 
-    /// With the values of the controllers where they decide. While none is active these are not known.
+    /// Converts entries, taking the values of controller settings from the active controller. Without one, those values
+    /// are left unknown.
     private func shown(_ entries: [ConfigEntry], of resource: Admin.ConfigResource) async -> [Admin.ConfigEntry] {
         let isOfBroker = resource.type == .broker && !resource.name.isEmpty
         guard isOfBroker, entries.contains(where: { $0.definition.effect == .onControllers }) else {
@@ -149,7 +150,7 @@ extension AdminService {
     }
 }
 
-// MARK: Between the two vocabularies
+// MARK: Conversions
 
 extension ConfigTarget {
     init(checking resource: Admin.ConfigResource) throws(RPCError) {
@@ -192,7 +193,7 @@ extension AlterConfigs.Change {
 }
 
 extension Admin.ConfigEntry {
-    /// A setting as such, without the value of any resource.
+    /// The definition of a setting, without a value.
     init(_ definition: SettingDefinition) {
         self.init()
         name = definition.name

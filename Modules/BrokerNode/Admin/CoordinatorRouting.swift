@@ -6,8 +6,8 @@ internal import Primitives
 internal import WireProtocol
 
 extension AdminService {
-    /// The broker that coordinates a group: the leader of its partition of `__consumer_offsets`, or this one while there is no
-    /// such topic.
+    /// The broker that coordinates a group: the leader of its partition of `__consumer_offsets`, or this broker if that
+    /// topic does not exist yet.
     func coordinator(of group: String, in image: MetadataImage) throws(RPCError) -> NodeID {
         guard let topic = image.topic(named: OffsetsTopic.name) else { return identity.id }
         let index = OffsetsTopic.partition(of: GroupID(group), count: Int32(topic.partitions.count))
@@ -26,13 +26,13 @@ extension AdminService {
             ids, method, of: coordinator, localOnly: localOnly, request, outcomes, here: here, failed: failed)
     }
 
-    /// Splits ids by their coordinators, asks each, and gives back one outcome for each id in the order asked.
+    /// Splits ids by coordinator, asks each coordinator, and returns one outcome per id in the original order.
     ///
     /// - Parameters:
-    ///   - owner: The broker that coordinates an id.
-    ///   - request: What another broker is asked; with `localOnly`.
-    ///   - here: Answers for the ids of this broker.
-    ///   - failed: What stands for an id whose coordinator did not answer.
+    ///   - owner: Finds the broker that coordinates an id.
+    ///   - request: Builds the request for another broker. It must set `localOnly`.
+    ///   - here: Answers for the ids that this broker coordinates.
+    ///   - failed: Builds the outcome for an id whose coordinator did not answer.
     func ofCoordinators<Request, Response, Outcome: Sendable>(
         _ ids: [String], _ method: UnaryMethod<Request, Response>,
         of owner: (String, MetadataImage) throws(RPCError) -> NodeID, localOnly: Bool,
@@ -71,7 +71,7 @@ extension AdminService {
         }
     }
 
-    /// What every broker that answers says, this one first.
+    /// Collects the items from every broker, starting with this one, and lists the brokers that did not answer.
     func ofEveryBroker<Request: Sendable, Response, Item: Sendable>(
         _ method: UnaryMethod<Request, Response>, _ request: Request, localOnly: Bool,
         _ items: (Response) -> [Item], here: () async throws -> [Item]

@@ -6,27 +6,27 @@ internal import Primitives
 internal import Settings
 internal import WireProtocol
 
-// What is wrong with the cluster as a whole.
+// The doctor's checks of the cluster as a whole.
 
 extension Doctor {
-    /// Answers are waited for 3 s, so that clocks which differ by less cannot be told apart.
+    /// The smallest clock skew that is reported. An answer may take 3 s, so a smaller skew cannot be measured.
     static let skewToleranceMilliseconds: Int64 = 5_000
-    /// A controller that has not answered the active one for so long, or that lacks so many records, does not keep up.
+    /// A controller counts as lagging if it is silent for this long, or is behind by this many records.
     static let controllerSilenceMilliseconds: Int64 = 5_000
     static let controllerLagRecordCountMax: Int64 = 10_000
-    /// A loss is news for a week.
+    /// A loss is reported as a warning for a week, and as information after that.
     static let lossNewsMilliseconds: Int64 = 7 * 86_400_000
-    /// Groups that a finding names.
+    /// The most groups that a finding names.
     static let namedGroupCountMax = 5
-    /// Topics that a finding about the disk names.
+    /// The most topics that a finding about the disk names.
     static let namedTopicCountMax = 3
-    /// Share of partitions that another than their preferred leader may lead: what one restart of a broker leaves behind is
-    /// put right within minutes.
+    /// The percentage of partitions that may have a leader other than the preferred one. The imbalance after one
+    /// broker's restart is corrected within minutes.
     static let misledPercentMax = 10
 
     // MARK: Controllers and brokers
 
-    /// While more than half of the voters run, one that is missing is a warning.
+    /// Checks the controller quorum. A missing voter is only a warning while a majority is running.
     func quorum() -> [Admin.Finding] {
         if let finding = forgetfulController() { return [finding] }
         switch facts.quorum {
@@ -40,7 +40,7 @@ extension Doctor {
         }
     }
 
-    /// A lone controller that starts with an emptied folder makes itself active, and knows nothing.
+    /// Detects a single controller that started with an empty data folder and became active without the metadata.
     private func forgetfulController() -> Admin.Finding? {
         for (id, trouble) in facts.troubledVoters.sorted(by: { $0.key < $1.key }) {
             guard case .lacksRecords(let end, let known) = trouble else { continue }
@@ -87,12 +87,13 @@ extension Doctor {
             "Look at its log and its disk.", command: "myelin cluster controllers")
     }
 
-    /// ` for 42 s`: how old the metadata is while no controller is active.
+    /// The age of the metadata while no controller is active, as a phrase such as ` for 42 s`.
     var memoryAge: String {
         facts.acknowledgedAt.map { " for \(duration(facts.view.wallClock.rawValue - $0.rawValue))" } ?? ""
     }
 
-    /// As bad as what it does to partitions, where they are counted here; else a warning.
+    /// Reports fenced brokers. With `countsByBroker` the severity follows the harm to partitions, otherwise it is a
+    /// warning.
     func fencedBrokers() -> [Admin.Finding] {
         facts.view.image.brokers().filter(\.isFenced).map { broker in
             let count = facts.view.image.partitions(on: broker.id).count
@@ -110,7 +111,7 @@ extension Doctor {
         }
     }
 
-    /// What partitions suffer while a broker is away, as the checks of partitions judge it.
+    /// The harm to partitions while a broker is down, with the severity that the partition checks would give it.
     private func harm(by broker: NodeID) -> (text: String, severity: Admin.Severity) {
         var (offline, refusing, single) = (0, 0, 0)
         for topic in facts.view.image.topicsByName() {
@@ -156,7 +157,7 @@ extension Doctor {
 
     // MARK: Partitions
 
-    /// Partitions of a topic that a check is to name.
+    /// The affected partitions of a topic, except those that a fenced broker's finding already counts.
     private func partitions(of topic: TopicImage, where isAffected: (PartitionImage) -> Bool) -> [Int] {
         topic.partitions.indices.filter { index in
             let partition = topic.partitions[index]
@@ -216,7 +217,7 @@ extension Doctor {
         }
     }
 
-    /// What is left of a move that named fewer brokers than the other partitions have.
+    /// Finds partitions with fewer replicas than the rest of their topic, as left by a move that named too few brokers.
     func unevenReplication() -> [Admin.Finding] {
         facts.view.image.topicsByName().compactMap { topic in
             let counts = topic.partitions.map(\.targetReplicas.count)
@@ -232,13 +233,13 @@ extension Doctor {
         }
     }
 
-    /// `orders-0, orders-3`.
+    /// Lists partitions for a message, as in `orders-0, orders-3`.
     private func list(_ indices: [Int], of topic: TopicImage) -> String {
         let shown = indices.prefix(10).map { "\(topic.name)-\($0)" }.joined(separator: ", ")
         return indices.count > 10 ? "\(shown) and \(indices.count - 10) more" : shown
     }
 
-    /// Names the brokers that are down and have replicas of these partitions; where none is, something else is to be said.
+    /// Advice to start the stopped brokers that hold these partitions, or `otherwise` if all of them are running.
     private func brokersToStart(
         of topic: TopicImage, _ indices: [Int],
         otherwise: String = "Wait: the brokers run, and their replicas are catching up."
@@ -265,7 +266,7 @@ extension Doctor {
         }
     }
 
-    /// What is known of a loss, in sentences.
+    /// Describes the known extent of a loss.
     private func extent(of loss: LossManifest) -> String {
         guard let logEnd = loss.logEnd else {
             return "What is lost is not known before the leader has said where its log ended."

@@ -6,7 +6,7 @@ internal import StorageEngine
 internal import Telemetry
 internal import WireProtocol
 
-// What is wrong with the disk of this broker, and with what is on it.
+// The doctor's checks of this broker's disk and the data on it.
 
 extension Doctor {
     func logDirectory() -> [Admin.Finding] {
@@ -32,7 +32,7 @@ extension Doctor {
         }
     }
 
-    /// The largest topics of this broker, and what is on its way out.
+    /// Sentences about this broker's largest topics and the removed segments that await deletion.
     private var spaceUse: String {
         var sizes: [TopicID: Int64] = [:]
         for state in facts.view.partitions.values { sizes[state.id.topic, default: 0] += state.byteCount }
@@ -90,7 +90,7 @@ extension Doctor {
                 "If this stays, no other replica has them: look at the disks of all, and at docs/operations/restore.md.",
                 command: "myelin partition list \(facts.view.name(of: state.id.topic))")
         }
-        // Behind the first damage; further damage is met, and told of, again.
+        // Suggest resuming after the first damaged range. Any later damage is reported when it is reached.
         let resume = state.damages.map(\.offsets.upperBound).min() ?? .zero
         return finding(
             .damagedPartitions, .critical, "partition \(name)",

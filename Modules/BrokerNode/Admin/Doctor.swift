@@ -26,7 +26,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case syncLatency = "sync-latency"
     case diskMechanism = "disk-mechanism"
     case strayFolders = "stray-folders"
-    /// Of all groups; its name is older than that.
+    /// Checks all groups, not only idle ones. The name is kept because users alert on it.
     case groupLag = "idle-group-lag"
     case clock = "clock"
     case settingsWithoutEffect = "settings-without-effect"
@@ -42,7 +42,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case clockSkew = "clock-skew"
     case leaderBalance = "leader-balance"
 
-    /// About the cluster: looked at once, by the broker that is asked. The others are looked at by every broker for itself.
+    /// Whether the check covers the whole cluster and runs once, on the broker that was asked. Every broker runs the
+    /// other checks for itself.
     var isOfCluster: Bool {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
@@ -55,7 +56,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         }
     }
 
-    /// What it looks at is decided by the active controller, and memory without one.
+    /// Whether the check depends on the active controller's decisions, which are stale if there is none.
     var needsController: Bool {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .fencedBrokers, .underMinInSync, .singleCopies,
@@ -65,7 +66,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         }
     }
 
-    /// Part of the one verdict of `Health`; the others need reading records, or are advice.
+    /// Whether the check contributes to the `Health` verdict. The others need to read records, or only give advice.
     var decidesHealth: Bool {
         switch self {
         case .logDirectory, .metadataLog, .offlinePartitions, .underReplicatedPartitions, .unopenedPartitions,
@@ -82,25 +83,25 @@ enum DoctorCheck: String, CaseIterable, Sendable {
 }
 
 extension DoctorCheck {
-    /// Needs facts that cost reads of records.
+    /// Whether the check has to read records.
     var readsRecords: Bool { self == .groupLag || self == .clock }
 }
 
 /// Turns facts into findings. Each finding says what is wrong, why it matters, and what to do.
 struct Doctor {
-    /// Clocks of machines that keep time differ by less.
+    /// How far a record's timestamp may be in the future. Synchronized clocks differ by less.
     static let clockToleranceMilliseconds: Int64 = 300_000
     /// Room for one more segment of the default size (`log.segment.bytes`, 1 GiB), and for five.
     static let freeByteCountMin: Int64 = 1 << 30
     static let freeByteCountComfortable: Int64 = 5 << 30
-    /// A 99th percentile above these: disks that write through take 1 to 20 ms.
+    /// The limits for the 99th percentile of synchronize times. Disks that write through take 1 to 20 ms.
     static let slowSyncNanoseconds: Int64 = 100_000_000
     static let verySlowSyncNanoseconds: Int64 = 1_000_000_000
-    /// Fewer synchronizes make no percentile.
+    /// The fewest synchronizes from which a percentile is computed.
     static let syncCountMin: UInt64 = 100
 
     let facts: DoctorFacts
-    /// Partitions that lack a fenced broker are counted in its finding, and not found once more by each of the other checks.
+    /// Whether partitions with a replica on a fenced broker are reported only in that broker's finding.
     var countsByBroker = false
 
     func isKnown(_ check: DoctorCheck) -> Bool { !(check.needsController && facts.isMetadataStale) }
@@ -201,7 +202,7 @@ extension Doctor {
         }
     }
 
-    /// Groups of which retention may soon delete records that they have not read: the oldest is past half of its time.
+    /// Finds groups at risk of losing unread records: their oldest unread record is past half its retention time.
     private func groupLag() -> [Admin.Finding] {
         var endangered: [String: [(lag: Lag, topic: String, age: Int64, retention: Int64)]] = [:]
         for (position, lag) in facts.lags where lag.recordCount > 0 {
@@ -275,7 +276,8 @@ extension Doctor {
         }
     }
 
-    /// What was set for this broker alone though others decide by it; a node that is a cluster of its own decides itself.
+    /// Finds controller settings that are set on this broker alone, where they have no effect. A standalone node is its
+    /// own controller and is exempt.
     private func settingsOfControllers() -> [Admin.Finding] {
         let configs = facts.view.configs
         guard configs.settings[.quorumBootstrapServers] != nil else { return [] }

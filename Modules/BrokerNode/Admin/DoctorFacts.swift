@@ -16,11 +16,11 @@ struct ShardFacts: Sendable {
     let unloadedCoordinators: [PartitionIndex]
     /// Partitions of `__transaction_state` that are not loaded.
     let unloadedTransactionCoordinators: [PartitionIndex]
-    /// Transactions that are open for longer than their time-out allows, however often they are ended.
+    /// The transactions that are still open after their timeout, despite attempts to end them.
     let overdueTransactions: [OverdueTransaction]
-    /// Partitions that are due and cannot be compacted, and why, on the shard that knows.
+    /// The partitions that fail to compact, with the reason. Only the cleaner's shard reports them.
     let uncleanable: [(partition: String, reason: String)]
-    /// Of files that were removed from logs and are still there.
+    /// The size of the removed segments that are still on disk.
     let removedByteCount: Int64
     /// Durations of synchronizes by bucket of `Metric.histogramBounds`, not cumulative.
     let synchronizeCounts: [UInt64]
@@ -45,7 +45,7 @@ struct OverdueTransaction: Sendable {
     let state: String
 }
 
-/// A partition whose youngest record is younger than now.
+/// A partition whose newest record has a timestamp in the future.
 struct FutureRecord: Sendable {
     let partition: String
     let timestamp: Timestamp
@@ -57,34 +57,34 @@ struct DoctorFacts: Sendable {
     var shards: [ShardFacts]
     var scrub: ScrubNumbers
     var scrubIntervalMilliseconds: Int64
-    /// Nil where the file system did not say.
+    /// Nil if the file system does not report it.
     var freeByteCount: Int64?
-    /// Bytes of folders that belong to no partition.
+    /// The size in bytes of each folder that belongs to no partition.
     var strays: [String: Int64]
-    /// Nil on a disk that has but one mechanism.
+    /// Nil for a disk that has only one I/O mechanism.
     var diskChoice: DiskChoice?
-    /// The metadata log is out of service.
+    /// The fault that put the metadata log out of service, if any.
     var controllerFault: DiskFault?
     var futureRecords: [FutureRecord] = []
-    /// Of the groups that are coordinated here.
+    /// The lag of the groups that this broker coordinates.
     var lags: [(position: GroupPosition, lag: Lag)] = []
-    /// How the controllers stand; nil where nobody asked.
+    /// The state of the controller quorum, or nil if it was not requested.
     var quorum: Result<Controller.QuorumInfoResponse, SubmitRefusal>?
-    /// As the controllers answered this broker.
+    /// The voters that this broker found to be silent or missing records.
     var troubledVoters: [NodeID: VoterTrouble] = [:]
     /// When an active controller last answered this broker.
     var acknowledgedAt: Timestamp?
 
-    /// No controller is active, so what this broker knows of leaders and in-sync sets is as old as `acknowledgedAt`.
+    /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
     var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }
 }
 
 extension AdminService {
     /// - Parameters:
-    ///   - deep: Also reads records: times of the youngest, lag of groups.
-    ///   - localOnly: Asks nobody else.
+    ///   - deep: Also reads records, for their newest timestamps and for the lag of groups.
+    ///   - localOnly: Skips the state of other brokers and of the controllers.
     func doctorFacts(deep: Bool, localOnly: Bool) async -> DoctorFacts {
-        // Nodes that hang are waited for once, and not one after the other.
+        // Ask concurrently, so that the timeouts of hung nodes do not add up.
         async let quorum = localOnly ? nil : quorumInfo()
         async let troubledVoters = localOnly ? [:] : troubledVoters()
         let view =
@@ -122,7 +122,7 @@ extension AdminService {
 }
 
 extension BrokerShard {
-    /// Looks for records younger than now, one partition a turn of the loop.
+    /// Finds records with a timestamp in the future, checking one partition per turn of the loop.
     fileprivate func futureRecords(reply: @escaping ([FutureRecord]) -> Void) {
         lookForFuture(in: partitions.keys.sorted()[...], [], reply: reply)
     }

@@ -12,7 +12,7 @@ extension AdminService {
             withinMilliseconds: Self.examinationMilliseconds
         ).findings
         return .with {
-            // Worst first; what is equally bad stays in the order of the checks.
+            // Sort by severity, worst first, and then by the order of the checks.
             $0.findings = findings.enumerated().sorted {
                 ($1.element.severity.rawValue, $0.offset) < ($0.element.severity.rawValue, $1.offset)
             }.map(\.element)
@@ -20,7 +20,7 @@ extension AdminService {
         }
     }
 
-    /// How long another broker may examine itself; a tool waits longer.
+    /// How long another broker may take to run its checks. The command line tool waits longer.
     private static let examinationMilliseconds: Int64 = 8_000
 
     private func diagnosis(
@@ -39,7 +39,7 @@ extension AdminService {
         by checks: [DoctorCheck], in image: MetadataImage, withinMilliseconds milliseconds: Int64
     ) async -> [NodeID: Result<Admin.DoctorResponse, RPCError>] {
         guard !checks.isEmpty else { return [:] }
-        // Without a name each runs all that it knows: one of an earlier version would refuse a check that is new.
+        // Send no names to mean all checks, because an older broker would refuse a name that it does not know.
         let isEvery = checks == DoctorCheck.allCases.filter { !$0.isOfCluster }
         let names = isEvery ? [] : checks.map(\.rawValue)
         return await peers.askEach(
@@ -82,7 +82,7 @@ private struct Diagnosis {
     let checks: [DoctorCheck]
     let others: [NodeID: Result<Admin.DoctorResponse, RPCError>]
 
-    /// In the order of the checks; of one check this broker's first, then the others' by id.
+    /// The findings in the order of the checks. Within a check, this broker comes first, then the others by id.
     var findings: [Admin.Finding] {
         let unreachable = Set(doctor.facts.view.unreachable.map(\.nodeID))
         let others = others.sorted { $0.key < $1.key }.flatMap { id, answer -> [Admin.Finding] in
@@ -98,7 +98,7 @@ private struct Diagnosis {
 }
 
 extension Admin.Finding {
-    /// Silence of a broker must not look like health.
+    /// The finding for a broker that did not answer, so that its silence is not mistaken for health.
     fileprivate static func unexamined(_ id: NodeID, _ error: RPCError) -> Self {
         .with {
             $0.check = DoctorCheck.unreachableBrokers.rawValue
@@ -111,7 +111,7 @@ extension Admin.Finding {
 }
 
 extension Admin.HealthCheck {
-    /// Only an active controller could tell.
+    /// A check whose result is unknown because no controller is active.
     fileprivate static func unknown(_ check: DoctorCheck, _ age: String) -> Self {
         .with {
             $0.name = check.rawValue
@@ -119,7 +119,7 @@ extension Admin.HealthCheck {
         }
     }
 
-    /// The worst of the findings speaks for the check.
+    /// Summarizes a check by its worst finding.
     fileprivate init(_ check: DoctorCheck, _ findings: [Admin.Finding]) {
         self.init()
         name = check.rawValue

@@ -13,7 +13,7 @@ extension AdminService {
                 name: $0.name, level: Int16(clamping: $0.level),
                 direction: request.allowsDowngrade ? .safeDowngrade : .upgrade)
         }
-        // All or none: the command takes each for itself.
+        // The command applies each update separately, so validate first to apply all or none.
         let validated = try await command(UpdateFeatures(updates, validateOnly: true))
         try check(validated, updates)
         if !request.validateOnly { try check(try await command(UpdateFeatures(updates)), updates) }

@@ -19,8 +19,8 @@ extension Admin.GroupMember {
 }
 
 extension MemberMetadata {
-    /// What the member reads, by topic; nothing where the assignment is not a consumer's, or does not decode: the bytes are
-    /// the clients' own.
+    /// The member's assigned partitions by topic. Clients define the format, so this is empty if the assignment is not
+    /// a consumer's or cannot be decoded.
     func partitions(protocolType: String) -> [(topic: String, partitions: [PartitionIndex])] {
         guard protocolType == "consumer", !assignment.isEmpty else { return [] }
         do throws(DecodeError) {

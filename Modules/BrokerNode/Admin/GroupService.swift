@@ -27,7 +27,7 @@ struct GroupFacts: Sendable {
         members = description.members
     }
 
-    /// A group of a cluster that has no groups yet.
+    /// The description of a group in a cluster that has no `__consumer_offsets` yet.
     init(missing id: GroupID) {
         group = id
         refusal = .groupNotFound
@@ -193,7 +193,7 @@ extension AdminService {
         }
     }
 
-    /// Names to look for the nearest among, when one of the groups is not there.
+    /// The group names from which to suggest a spelling, if any of the described groups does not exist.
     func knownGroups(ifMissingIn descriptions: [GroupFacts]) async -> [String] {
         descriptions.contains { $0.refusal == .groupNotFound } ? await knownGroups() : []
     }
@@ -201,13 +201,13 @@ extension AdminService {
     private func knownGroups() async -> [String] {
         // Where there are access rules, a client may not see all groups.
         guard await image().security.entryCount == 0 else { return [] }
-        // A coordinator that is loading hides names; the refusal is the same without a suggestion.
+        // While a coordinator is loading the names are unavailable, and the error goes without a suggestion.
         do throws(RPCError) { return try await listedGroups().map(\.group.rawValue) } catch { return [] }
     }
 }
 
 extension BrokerShard {
-    /// Without the topic no group can exist.
+    /// Whether `__consumer_offsets` exists. No group can exist without it.
     var hasOffsetsTopic: Bool { image.topic(named: OffsetsTopic.name) != nil }
 }
 

@@ -25,7 +25,7 @@ extension AdminService {
         return .with { $0.groups = groups }
     }
 
-    /// Of groups that this broker coordinates.
+    /// The lag of groups that this broker coordinates.
     private func lags(of ids: [GroupID], _ topics: Set<String>) async throws(RPCError) -> [Admin.GroupLag] {
         let descriptions = await describe(ids)
         let known = await knownGroups(ifMissingIn: descriptions)
@@ -44,7 +44,7 @@ extension AdminService {
         return lags
     }
 
-    /// - Parameter topics: Only these; empty for all.
+    /// - Parameter topics: The topics to include, or empty for all.
     func lag(of group: GroupFacts, topics: Set<String>) async throws(RPCError) -> Admin.GroupLag {
         let partitions = try await partitions(of: group).filter {
             topics.isEmpty || topics.contains($0.partition.topic)

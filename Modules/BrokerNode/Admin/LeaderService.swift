@@ -28,7 +28,7 @@ extension AdminService {
         }
     }
 
-    /// Each partition that is named; all of a topic that is named without indices.
+    /// The named partitions. A topic without partition indexes stands for all its partitions.
     private func references(
         _ chosen: [Admin.TopicPartitions], in image: MetadataImage
     ) throws(RPCError) -> [PartitionReference] {

@@ -15,7 +15,7 @@ extension BrokerShard {
         return knows(client.principal, by: mechanism)
     }
 
-    /// Goes one step on in the login of a caller.
+    /// Handles one step of a caller's SASL exchange.
     func authenticate(_ call: RPCCall) {
         let request: Admin.AuthenticateRequest
         do throws(DecodeError) { request = try call.request.decoded() } catch {
@@ -51,7 +51,7 @@ extension BrokerShard {
             call.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
             call.respond(Payload(.answer(message, isComplete: true)))
         case .refused:
-            // The caller is told the same whatever was wrong, and not at once, so that passwords cannot be tried quickly.
+            // Every failure gets the same message, after a delay that slows down password guessing.
             schedule(afterMilliseconds: Self.refusalMilliseconds) {
                 call.fail(
                     RPCError(

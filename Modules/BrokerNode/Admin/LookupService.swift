@@ -19,11 +19,11 @@ struct PartitionQuestion: Sendable {
 struct PartitionAnswer: Sendable {
     let logStartOffset: Offset
     let highWatermark: Offset
-    /// What lies before it stays as it is: no transaction there can be aborted any more.
+    /// The records below this offset are final, because no transaction there can still be aborted.
     let lastStableOffset: Offset
-    /// Of the first record at or after the time or the offset that was asked for; nil where there is none.
+    /// The offset of the first record at or after the requested time or offset, or nil if there is none.
     var offset: Offset?
-    /// Of the first record at or after the offset that was asked for; nil where there is none.
+    /// The timestamp of the first record at or after the requested offset, or nil if there is none.
     var timestamp: Timestamp?
 
     init(_ partition: Partition) {
@@ -90,7 +90,7 @@ extension AdminService {
         return .success(PartitionAnswer(answer))
     }
 
-    /// What other brokers ask of this one as a leader.
+    /// Answers another broker's lookups in partitions that this broker leads.
     func offsetLookup(_ request: Admin.OffsetLookupRequest) async -> Admin.OffsetLookupResponse {
         let answers = await lookHere(request.lookups.map { PartitionQuestion($0) })
         return .with { $0.answers = answers.map { Admin.OffsetAnswer($0) } }
@@ -129,7 +129,7 @@ extension BrokerShard {
         guard let offset = question.offset, offset < partition.highWatermark else {
             return reply(.success(PartitionAnswer(partition)))
         }
-        // What was trimmed cannot be read any more: the first record is the first that is left.
+        // If the offset has been trimmed away, start at the log start.
         firstRecord(in: partition, from: max(partition.log.logStartOffset, offset)) { found in
             reply(
                 found.map { record in

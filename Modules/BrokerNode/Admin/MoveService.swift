@@ -65,7 +65,7 @@ extension AdminService {
             $0.addingReplicas = partition.addingReplicas
             $0.removingReplicas = partition.removingReplicas
             $0.byteCount = byteCount * Int64(partition.addingReplicas.count)
-            // Retention may have left the copy with less than the leader: what is in sync misses nothing.
+            // An in-sync replica has nothing left to copy, even if retention made it smaller than the leader.
             let copying = partition.addingReplicas.filter { !partition.inSyncReplicas.contains($0) }
             $0.bytesLeft = copying.reduce(0) { $0 + max(0, byteCount - (view.state(of: id, on: $1)?.byteCount ?? 0)) }
         }

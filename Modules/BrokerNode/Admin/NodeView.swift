@@ -17,9 +17,9 @@ struct PartitionState: Sendable {
     let byteCount: Int64
     let bytesInPerSecond: Int64
     let bytesOutPerSecond: Int64
-    /// Its log takes no records until it is opened again.
+    /// Whether the log is out of service until it is opened again.
     let isFailed: Bool
-    /// Known on the broker itself only.
+    /// The damaged ranges. Always empty for the replicas of other brokers.
     let damages: [LogDamage]
 
     init(_ partition: Partition) {
@@ -51,8 +51,8 @@ struct PartitionState: Sendable {
     }
 }
 
-/// The metadata and the replicas of this broker, and of others where they were asked, at one moment, for answers that put
-/// both together.
+/// A snapshot of the metadata and of the replicas on this broker, and optionally on the others. Responses that combine
+/// the two are built from it.
 struct NodeView: Sendable {
     let node: BrokerIdentity
     let image: MetadataImage
@@ -60,9 +60,9 @@ struct NodeView: Sendable {
     let configs: EffectiveConfigs
     let directory: DirectoryHealth
     let wallClock: Timestamp
-    /// Of this broker.
+    /// The replicas on this broker.
     let partitions: [PartitionID: PartitionState]
-    /// What the others said, or why they said nothing; empty where they were not asked.
+    /// The answer or error from each other broker. Empty if they were not asked.
     var others: [NodeID: Result<OtherBroker, RPCError>] = [:]
 
     init(_ shard: BrokerShard, _ states: [PartitionState]) {
@@ -89,7 +89,7 @@ struct OtherBroker: Sendable {
 }
 
 extension AdminService {
-    /// The replicas of this broker; nil: of all topics.
+    /// A view of this broker's replicas of `topics`, or of all topics if that is nil.
     func ownView(of topics: Set<String>? = nil) async -> NodeView {
         await ask { shard, reply in
             shard.askAll({ shard, reply in reply(shard.partitionStates(of: topics)) }) { (states: [[PartitionState]]) in
@@ -98,12 +98,12 @@ extension AdminService {
         }
     }
 
-    /// The replicas of all brokers that answer.
+    /// A view of the replicas on all brokers that answer.
     ///
     /// - Parameters:
-    ///   - topics: nil asks for those of all.
-    ///   - includingPartitions: Of the others; else they tell their totals only.
-    ///   - milliseconds: How long each of them may take.
+    ///   - topics: Nil means all topics.
+    ///   - includingPartitions: If false, the other brokers report only their totals.
+    ///   - milliseconds: The timeout for each broker.
     func view(
         of topics: Set<String>? = nil, includingPartitions: Bool = true,
         withinMilliseconds milliseconds: Int64 = PeerBrokers.answerMilliseconds
@@ -148,13 +148,13 @@ extension NodeView {
     /// The name of a topic; its id once it is deleted.
     func name(of topic: TopicID) -> String { image.topic(topic)?.name ?? "\(topic)" }
 
-    /// `orders-0`.
+    /// The name of a partition in messages, such as `orders-0`.
     func place(of id: PartitionID) -> String { "\(name(of: id.topic))-\(id.index)" }
 
     /// Whether a broker is fenced or not registered.
     func isDown(_ broker: NodeID) -> Bool { image.broker(broker)?.isFenced ?? true }
 
-    /// Brokers that were asked in vain, ascending.
+    /// The brokers that did not answer, sorted by id.
     var unreachable: [Admin.BrokerFailure] {
         others.sorted { $0.key < $1.key }.compactMap { id, answer in
             guard case .failure(let error) = answer else { return nil }
@@ -232,14 +232,14 @@ extension TopicImage {
 }
 
 extension PartitionImage {
-    /// Fewer in sync than assigned; replicas that a move adds do not count before they are in sync.
+    /// Whether an assigned replica is out of sync. Replicas that a move is still adding do not count.
     var isUnderReplicated: Bool { replicas.contains { !inSyncReplicas.contains($0) && !addingReplicas.contains($0) } }
     var isOffline: Bool { leader == .none }
     var hangsOnOneCopy: Bool { replicas.count > 1 && inSyncReplicas.count == 1 }
     var isLedByPreferred: Bool { replicas.first == leader }
 
-    /// Whether acks=all is refused: `min.insync.replicas` asks for no more members than there are replicas, as
-    /// `LeaderReplica.isUnderMinInSync` has it.
+    /// Whether `acks=all` is refused. As in `LeaderReplica.isUnderMinInSync`, `min.insync.replicas` is capped at the
+    /// number of replicas.
     func isUnderMinInSync(_ inSyncReplicasMin: Int) -> Bool {
         inSyncReplicas.count < inSyncMin(configured: inSyncReplicasMin)
     }

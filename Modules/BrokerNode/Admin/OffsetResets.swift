@@ -14,7 +14,7 @@ private struct ResetQuestion: Sendable {
 
 /// Why a target gives no offset.
 private enum ResetFailure: Error, Sendable {
-    /// The target counts from the committed offset, and there is none.
+    /// The target is relative to the committed offset, and there is none.
     case nothingCommitted
     case look(RPCError)
 }
@@ -47,7 +47,8 @@ extension AdminService {
         return response
     }
 
-    /// - Parameter mayBeNew: Partitions are named, so that a group can be given offsets before its first member joins.
+    /// - Parameter mayBeNew: Whether the group need not exist. A request that names partitions can set offsets before
+    ///   the first member joins.
     private func checkNoMembers(_ group: GroupID, mayBeNew: Bool) async throws(RPCError) {
         let descriptions = await describe([group])
         let known = await knownGroups(ifMissingIn: descriptions)
@@ -84,8 +85,8 @@ extension AdminService {
         }
     }
 
-    /// All partitions of the topics that a group has committed something for: where it has nothing, `auto.offset.reset` could
-    /// begin elsewhere than the reset says. A target that counts from the committed offset means only those that have one.
+    /// All partitions of the topics that a group has committed offsets for. If those without a commit were left out,
+    /// `auto.offset.reset` could start them somewhere else. A relative target applies only to partitions with a commit.
     private func partitions(
         of committed: some Collection<TopicPartition>, in image: MetadataImage, for target: Admin.OffsetTarget
     ) -> [TopicPartition] {
@@ -165,7 +166,7 @@ extension AdminService {
 }
 
 extension Admin.OffsetTarget {
-    /// The time whose first record is wanted; nil where the target needs none.
+    /// The timestamp to look up, or nil if the target does not depend on time.
     fileprivate func timestampWanted(at now: Timestamp) -> Timestamp? {
         switch kind {
         case .timestamp: timestamp
@@ -176,7 +177,7 @@ extension Admin.OffsetTarget {
 }
 
 extension PartitionAnswer {
-    /// The offset that a target means in a partition, inside its log.
+    /// The offset that the target resolves to in this partition, clamped to its log.
     fileprivate func newOffset(_ question: ResetQuestion) -> Result<Offset, ResetFailure> {
         let (start, end) = (logStartOffset, highWatermark)
         func inside(_ offset: Int64) -> Offset { min(max(start, Offset(offset)), end) }

@@ -9,11 +9,11 @@ internal import WireProtocol
 
 /// RPC clients to the other brokers, one for each, made when first needed.
 final class PeerBrokers: Sendable {
-    /// How long a node may take to say whether it is well.
+    /// The timeout for health checks of another node.
     static let promptMilliseconds: Int64 = 2_000
-    /// How long another broker may take to answer for itself; one that is slower counts as not there.
+    /// The timeout for another broker's report of its own state. A slower broker counts as unreachable.
     static let answerMilliseconds: Int64 = 3_000
-    /// How long it may take over what a caller asked for.
+    /// The timeout for a request that is forwarded to another broker.
     static let workMilliseconds: Int64 = 30_000
     private static let connectMilliseconds: Int64 = 1_000
 
@@ -31,10 +31,9 @@ final class PeerBrokers: Sendable {
         self.loop = loop
     }
 
-    /// The client of a broker where it answers now. A broker that came back elsewhere gets a new one.
+    /// The client for a broker's current endpoint. It is replaced if the broker has restarted at another address.
     ///
-    /// - Throws: `.notFound` for a broker that there is not, `.unavailable` for one that is fenced or has said nowhere that
-    ///   it answers.
+    /// - Throws: `.notFound` if the broker does not exist, `.unavailable` if it is fenced or has no RPC endpoint.
     func client(of id: NodeID, in image: MetadataImage) throws(RPCError) -> RPCClient {
         let endpoint = try endpoint(of: id, in: image)
         return peers.withLock { peers in
@@ -77,7 +76,7 @@ final class PeerBrokers: Sendable {
         }
     }
 
-    /// Puts a question to several brokers at once; an answer or the reason for none, by broker.
+    /// Asks several brokers concurrently, and returns the answer or error of each.
     func askEach<Request, Response>(
         _ ids: [NodeID], in image: MetadataImage, _ method: UnaryMethod<Request, Response>,
         withinMilliseconds milliseconds: Int64 = answerMilliseconds,

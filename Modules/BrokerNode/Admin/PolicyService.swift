@@ -35,7 +35,7 @@ extension AdminService {
 }
 
 extension RPCError {
-    /// Only those for whom access rules do not count may create a topic that policies forbid.
+    /// The error for a client that asks to ignore policies but is not exempt from access rules.
     static func noException(for client: ClientIdentity) -> RPCError {
         RPCError(
             kafka: .clusterAuthorizationFailed, "\(client.principal) may not ignore policies",
@@ -49,7 +49,7 @@ extension TopicPolicy {
         for rule in policy.rules {
             let subject = PolicySubject(rule.subject)
             do {
-                // What is misspelled has no unit that its numbers could be read in.
+                // Check the setting's name first, because its unit is needed to parse the constraint.
                 if case .setting(let name) = subject { _ = try SettingsTable.topic.definition(of: name) }
                 rules.append(try PolicyRule(subject, rule.constraint))
             } catch {

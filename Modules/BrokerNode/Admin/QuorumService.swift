@@ -7,10 +7,10 @@ internal import Transport
 internal import WireProtocol
 
 extension BrokerShard {
-    /// How long the active controller may take to tell how the quorum stands.
+    /// How long the active controller may take to describe the quorum.
     private static let quorumMilliseconds = PeerBrokers.promptMilliseconds
 
-    /// How the quorum stands. Any shard may ask.
+    /// Gets the state of the quorum. Any shard may call this.
     func quorumInfo(then continuation: @escaping (Result<Controller.QuorumInfoResponse, SubmitRefusal>) -> Void) {
         ask(
             Self.controllerShard,
@@ -25,9 +25,9 @@ extension BrokerShard {
             }, then: continuation)
     }
 
-    /// Changes the voters. Any shard may ask.
+    /// Changes the voters. Any shard may call this.
     ///
-    /// Refused where this node is its own cluster: its one controller cannot have peers before it runs as a process of its own.
+    /// A standalone node refuses, because its controller cannot have peers unless it runs as a separate process.
     func changeQuorum(_ request: LeaderRequest, then continuation: @escaping (Result<Done, SubmitRefusal>) -> Void) {
         ask(
             Self.controllerShard,
@@ -44,7 +44,7 @@ extension BrokerShard {
 /// Why a controller does not do its part.
 enum VoterTrouble: Sendable {
     case silent(RPCError)
-    /// It calls itself active, and has not what was committed: its data folder is a new one.
+    /// The controller is active but lacks committed records, which means that its data folder is new.
     case lacksRecords(end: Offset, known: Offset)
 }
 
@@ -65,7 +65,7 @@ extension AdminService {
         }
     }
 
-    /// Asks each voter how it is: what the active controller knows of the others is seconds old.
+    /// Probes each voter directly, because the active controller's view of the others is seconds old.
     func troubledVoters() async -> [NodeID: VoterTrouble] {
         let voters = await leaderlessQuorum().voters.map(\.endpoint).filter { !$0.host.isEmpty }
         return await withTaskGroup(of: (NodeID, VoterTrouble?).self) { group in
@@ -85,7 +85,7 @@ extension AdminService {
             let known = await ask { $1($0.imageOffset) }
             let quorum = try await client.call(
                 Controller.quorumInfo, .init(), deadlineMilliseconds: PeerBrokers.promptMilliseconds)
-            // One that is not active refuses, and is there.
+            // A standby controller refuses the call, which still shows that it is running.
             guard quorum.refusal == nil,
                 let active = quorum.voters.first(where: { $0.endpoint.nodeID == quorum.leader }),
                 active.logEndOffset < known
@@ -96,13 +96,13 @@ extension AdminService {
         }
     }
 
-    /// Voters, then those who only follow; each ascending by id.
+    /// The voters and then the observers, each sorted by id.
     func controllers(_ quorum: Controller.QuorumInfoResponse) -> [Admin.ControllerInfo] {
         let active = (quorum.voters + quorum.observers).first { $0.endpoint.nodeID == quorum.leader }
         func info(_ replica: Controller.QuorumReplica, isVoter: Bool) -> Admin.ControllerInfo {
             .with {
                 $0.nodeID = replica.endpoint.nodeID
-                // A voter without an address is the controller of a node that is its own cluster.
+                // A voter without an address is the controller of a standalone node.
                 let unnamed = isVoter ? rpcEndpoints : []
                 $0.endpoints = replica.endpoint.host.isEmpty ? unnamed : [Admin.Endpoint(replica.endpoint)]
                 $0.isActive = replica.endpoint.nodeID == quorum.leader
@@ -204,7 +204,7 @@ extension RPCError {
 }
 
 extension Controller.QuorumReplica {
-    /// How long the active controller has not heard of this one, by its clock alone; nil: never.
+    /// How long the active controller has not heard from this one, by its own clock, or nil if it never has.
     func silenceMilliseconds(at active: Controller.QuorumReplica) -> Int64? {
         guard lastFetchTimestamp >= Timestamp(0) else { return nil }
         return max(0, active.lastFetchTimestamp.rawValue - lastFetchTimestamp.rawValue)

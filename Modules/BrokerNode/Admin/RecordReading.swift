@@ -4,7 +4,7 @@ internal import Primitives
 internal import RecordBatch
 internal import StorageEngine
 
-/// Why no records came out of a partition.
+/// Why records could not be read from a partition.
 enum RecordReadFailure: Error, Sendable {
     /// Another broker leads the partition.
     case notLeader
@@ -87,10 +87,10 @@ extension BrokerShard {
         }
     }
 
-    /// The first record at or after `offset` that is there for consumers; nil when there is none below the high watermark.
+    /// The first record at or after `offset` that consumers see, or nil if there is none below the high watermark.
     ///
-    /// Markers, records of aborted transactions and offsets that compaction has emptied are passed over. The record itself is
-    /// read, since a batch tells only the times of its first and its youngest record.
+    /// It skips markers, records of aborted transactions and offsets that compaction has removed. It decodes the
+    /// record, because a batch header has only the first and the largest timestamp.
     func firstRecord(
         in partition: Partition, from offset: Offset,
         reply: @escaping (Result<TimestampedOffset?, RecordReadFailure>) -> Void
@@ -101,7 +101,7 @@ extension BrokerShard {
                 guard let batch = try batches.next() else { return reply(.success(nil)) }
                 let next = batch.header.nextOffset
                 guard next > offset else { return reply(.failure(.unreadable(at: offset))) }
-                // Thousands of markers may follow each other where compaction has taken the records.
+                // Yield to the loop, since compaction can leave thousands of markers in a row.
                 let goOn = { [self] in
                     _ = schedule(afterMilliseconds: 0) { [self] in
                         firstRecord(in: partition, from: next, reply: reply)
@@ -130,7 +130,7 @@ extension BrokerShard {
         return nil
     }
 
-    /// Where damage hides how a transaction ended, its records count as there.
+    /// Calls `passOver` if the batch was aborted. If damage hides the outcome, its records count as visible.
     private func ifAborted(
         _ header: BatchHeader, in partition: Partition, _ passOver: @escaping () -> Void,
         else take: @escaping () -> Void

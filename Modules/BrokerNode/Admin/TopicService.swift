@@ -27,7 +27,7 @@ extension AdminService {
             }
             let states = view.states(of: topic)
             let known = states.compactMap(\.self)
-            // A sum without one of the partitions would look like that of all.
+            // Report no totals if a partition is missing, because a partial sum would look complete.
             let isWhole = known.count == states.count
             $0.topicID = topic.id
             $0.isInternal = topic.isInternal
@@ -158,7 +158,7 @@ extension PartitionImage {
 }
 
 extension NewTopic {
-    /// 0, which the RPC uses for the cluster's default, is Kafka's −1.
+    /// Converts a topic from the RPC, which uses 0 for the cluster's default where Kafka uses −1.
     init(_ topic: Admin.NewTopic) {
         self.init(
             name: topic.name, partitionCount: topic.partitionCount == 0 ? -1 : topic.partitionCount,

@@ -6,7 +6,7 @@ internal import Primitives
 internal import StorageEngine
 internal import WireProtocol
 
-/// Log start before and after a trim, or Kafka's code for why there was none.
+/// A partition's offsets before a trim, and either the new log start or a Kafka error code.
 private struct TrimAnswer: Sendable {
     let logStartOffset: Offset
     let highWatermark: Offset
@@ -18,7 +18,7 @@ extension AdminService {
         try requireSome(request.partitions, "partition")
         guard !request.localOnly else { return await trimHere(request) }
         let image = await image()
-        // A partition that is not there, or has no leader, is refused here.
+        // An unknown or leaderless partition is routed to this broker, which refuses it.
         let leaders = request.partitions.map { trim in
             image.partitionID(PartitionReference(topic: trim.topic, index: trim.partition))
                 .flatMap { image.partition($0) }.map { $0.isOffline ? identity.id : $0.leader } ?? identity.id
@@ -95,7 +95,7 @@ extension BrokerShard {
 }
 
 extension RPCError {
-    /// No leader of the partition is here.
+    /// The error for a partition that this broker does not lead.
     fileprivate static func noTrim(_ trim: Admin.PartitionTrim, in image: MetadataImage) -> RPCError {
         let id = image.partitionID(PartitionReference(topic: trim.topic, index: trim.partition))
         guard let partition = id.flatMap({ image.partition($0) }) else {

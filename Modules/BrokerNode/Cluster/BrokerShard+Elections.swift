@@ -4,19 +4,19 @@ package import ControllerNode
 package import Metadata
 
 extension BrokerShard {
-    /// Elections in one command. Each may write two records, all of a command are committed together, and its answer has to
-    /// fit into a message.
+    /// The most elections in one command. Each may write two records, a command's records are committed together, and
+    /// its answer has to fit into a message.
     private static let electionCountMax = 1_000
 
-    /// Elects leaders by order, a bounded number at a time.
+    /// Runs the elections that an operator requested, a bounded number at a time.
     ///
-    /// - Parameter partitions: nil: all that need it.
+    /// - Parameter partitions: Nil means all partitions that need an election.
     package func elect(
         _ kind: ElectLeaders.Kind, _ partitions: [PartitionReference]?,
         then continuation: @escaping (Result<[LeaderElection], SubmitRefusal>) -> Void
     ) {
         elect(kind, (partitions ?? kind.wanting(on: image))[...], after: []) { result in
-            // Nobody named a partition that has got its leader meanwhile.
+            // If the caller named no partitions, leave out those that got their leader in the meantime.
             continuation(
                 partitions == nil ? result.map { $0.filter { $0.leader != .failure(.notNeeded) } } : result)
         }

@@ -4,13 +4,13 @@ package import Metadata
 internal import Primitives
 package import StorageEngine
 
-/// The file by which a stopped broker proves that it lost nothing: it holds the epoch of the registration that ended in
-/// order (KIP-966).
+/// The file that proves that a stopped broker lost no records. It holds the broker epoch at the clean shutdown
+/// (KIP-966).
 package enum CleanShutdown {
     static let file = "clean.shutdown"
     private static let temporary = file + ".tmp"
 
-    /// Leaves the proof. To be called last, when all else is durable.
+    /// Writes the proof. Call this last, when everything else is durable.
     static func leave(_ epoch: BrokerEpoch, on disk: any Disk) throws(DiskFault) {
         let opened = try disk.open(temporary, .createOrOpen)
         defer { disk.close(opened) }
@@ -21,7 +21,7 @@ package enum CleanShutdown {
         try disk.synchronizeDirectory("")
     }
 
-    /// What the process before this one proved; nil after a crash.
+    /// The broker epoch that the previous process left, or nil after a crash.
     package static func proof(on disk: any Disk) throws(DiskFault) -> BrokerEpoch? {
         guard disk.exists(file) else { return nil }
         let opened = try disk.open(file, .read)
@@ -31,8 +31,8 @@ package enum CleanShutdown {
         return digits.flatMap { Int64($0) }.map { BrokerEpoch($0) }
     }
 
-    /// Takes the proof away, durably: it holds for one start that comes so far that it may write. To be called when the broker
-    /// is registered, before its fence is lifted. The proof of an earlier epoch counts for nothing from then on.
+    /// Durably removes the proof, which is valid only until the broker may write again. Call this after the broker has
+    /// registered and before it is unfenced. From then on the controller ignores a proof of an earlier epoch.
     static func withdraw(from disk: any Disk) throws(DiskFault) {
         guard disk.exists(file) else { return }
         try disk.remove(file)

@@ -7,13 +7,13 @@ internal import Settings
 internal import Transport
 internal import WireProtocol
 
-/// The way from this broker to the controllers of its cluster, made before there are shards.
+/// This broker's connection to the controllers of its cluster. It is created before the shards.
 final class ControllerConnection: @unchecked Sendable {
     // Proof of @unchecked: `stored` is touched on `loop` only, which `client` and `start` check.
     private let loop: ShardLoop
     private var stored: ControllerClient?
 
-    /// - Parameter cluster: nil for a folder that is new.
+    /// - Parameter cluster: Nil if the data folder is new.
     init(to servers: [RPCEndpoint], from node: NodeID, of cluster: ClusterID?, on loop: ShardLoop, log: EventLog) {
         self.loop = loop
         loop.execute { [self] in
@@ -25,7 +25,7 @@ final class ControllerConnection: @unchecked Sendable {
         }
     }
 
-    /// - Precondition: on the loop.
+    /// - Precondition: The caller runs on `loop`.
     var client: ControllerClient {
         loop.preconditionCurrent()
         guard let stored else { preconditionFailure("the way to the controllers is used before it is made") }

@@ -3,11 +3,11 @@
 internal import Metadata
 internal import Primitives
 
-/// Whether the disk of this broker does its work: one that fails or hangs must not keep partitions from being led.
+/// Watches this broker's disk, so that other brokers can take over its partitions if the disk fails or hangs.
 final class DiskHealth {
-    /// A synchronize, a shard that waits for the disk, or a log that must take over records first, may take this long.
+    /// How long a synchronize, a shard blocked on the disk, or a log catching up may take before it counts as stalled.
     static let patienceMilliseconds: Int64 = 5_000
-    /// A look that is late by more says that the whole process stood still: a frozen virtual machine, SIGSTOP.
+    /// A check that is later than this means that the whole process was suspended, as by SIGSTOP or a frozen VM.
     private static let latenessMilliseconds: Int64 = 1_000
 
     private unowned let shard: BrokerShard
@@ -17,21 +17,22 @@ final class DiskHealth {
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// As of the last look. A stalled disk only counts where another broker could take over.
+    /// Whether the disk worked at the last check. A stall counts only if another broker could take over.
     var isGood: Bool { shard.directory != .failed && !((hasStalled || isUnanswered) && hasSuccessor) }
 
     private var isUnanswered: Bool {
         askedAt.map { shard.now >= $0.advanced(byMilliseconds: Self.patienceMilliseconds) } ?? false
     }
 
-    /// Whether another broker is in sync with a partition of this one.
+    /// Whether another broker could lead one of this broker's partitions.
     private var hasSuccessor: Bool {
         shard.image.partitions(on: shard.node.id).contains { shard.hasOtherReplica($0) }
     }
 
-    /// Asks all shards; what they say counts at the next look. One that does not answer waits for the disk.
+    /// Asks all shards about their disk. The answers count at the next check, and a shard that does not answer is
+    /// assumed to be blocked on the disk.
     ///
-    /// - Parameter interval: Milliseconds until the next look at most.
+    /// - Parameter interval: The most milliseconds until the next check.
     func look(every interval: Int64) {
         let now = shard.now
         let lateSince = lookedAt?.advanced(byMilliseconds: interval + Self.latenessMilliseconds)
@@ -49,14 +50,14 @@ final class DiskHealth {
     }
 }
 
-/// What the disk has refused again and again, with nothing between that it did.
+/// An unbroken series of disk failures for one partition.
 struct DiskRefusal {
     let since: Instant
     var last: Instant
 }
 
 extension BrokerShard {
-    /// Takes note whether the disk lets this broker do its part in a partition: write to the log, or open it at all.
+    /// Records whether the disk refused to open or write a partition's log.
     func note(diskRefuses: Bool, _ id: PartitionID) {
         if diskRefuses {
             refusals[id, default: DiskRefusal(since: now, last: now)].last = now
@@ -65,15 +66,15 @@ extension BrokerShard {
         }
     }
 
-    /// Whether others should lead what is led here: a synchronize does not end, or the disk refuses for too long what a
-    /// partition needs that another replica could lead.
+    /// Whether this broker should give up leadership because a synchronize hangs, or because the disk has been refusing
+    /// for too long a partition that another replica could lead.
     package var hasStalledDisk: Bool {
         func isLong(since begin: Instant, until end: Instant) -> Bool {
             end >= max(begin, resumedAt ?? begin).advanced(byMilliseconds: DiskHealth.patienceMilliseconds)
         }
         if let since = oldestSynchronize, isLong(since: since, until: now) { return true }
         return refusals.contains { id, refusal in
-            // What could not be opened is not there, however seldom that is tried.
+            // A log that could not be opened counts as failing until now, however rarely it is retried.
             let last = metrics.unopened[id] == nil ? refusal.last : now
             return isLong(since: refusal.since, until: last) && hasSuccessor(id)
         }

@@ -9,14 +9,14 @@ package struct PartitionRates: Sendable {
     private var sampledAt: Instant?
     private var appended: UInt64 = 0
     private var fetched: UInt64 = 0
-    /// Whether there were two samples: before, the rates are none.
+    /// Whether two samples have been taken. The rates are meaningless until then.
     package private(set) var isKnown = false
     package private(set) var bytesInPerSecond: Int64 = 0
     package private(set) var bytesOutPerSecond: Int64 = 0
 
     package init() {}
 
-    /// Takes note of the partition's counters; each rate weighs as much as all before it together.
+    /// Samples the partition's counters. The newest rate has the same weight as all earlier ones together.
     package mutating func sample(appended: UInt64, fetched: UInt64, at now: Instant) {
         defer { (sampledAt, self.appended, self.fetched) = (now, appended, fetched) }
         guard let sampledAt, now > sampledAt else { return }
@@ -31,10 +31,10 @@ package struct PartitionRates: Sendable {
     }
 }
 
-/// Decides what of a broker's load the controller is told: what is another than it was told, coarsely, so that a steady
-/// cluster says nothing.
+/// Decides which partition loads to report to the controller. Only significant changes are reported, so a steady
+/// cluster sends nothing.
 package struct LoadReporter {
-    /// A change by an eighth is told, and one by less than these never.
+    /// A change is reported if it exceeds both an eighth of the last reported value and these floors.
     static let byteCountFloor: Int64 = 1 << 20
     static let rateFloor: Int64 = 1 << 10
 
@@ -44,14 +44,14 @@ package struct LoadReporter {
 
     package init() {}
 
-    /// Takes the loads of all partitions that are led here now.
+    /// Records the current loads of all partitions that this broker leads.
     package mutating func measured(_ loads: [PartitionLoad]) {
         let led = Set(loads.map(\.partition))
         told = told.filter { led.contains($0.key) }
         pending = loads.filter { isNews($0) }.sorted { $0.partition < $1.partition }
     }
 
-    /// The controller knows nothing of this broker.
+    /// Starts reporting from scratch, because the controller has no loads for this broker.
     package mutating func forgotten() {
         guard !beginsAnew else { return }
         beginsAnew = true
@@ -59,13 +59,13 @@ package struct LoadReporter {
         told = [:]
     }
 
-    /// What the next heartbeat says; nil when there is no news.
+    /// The report for the next heartbeat, or nil if nothing has changed.
     package var next: LoadReport? {
         guard beginsAnew || !pending.isEmpty else { return nil }
         return LoadReport(beginsAnew: beginsAnew, loads: Array(pending.prefix(LoadReport.loadCountMax)))
     }
 
-    /// The controller has taken a report.
+    /// Notes that the controller has received a report.
     package mutating func acknowledged(_ report: LoadReport) {
         beginsAnew = false
         for load in report.loads { told[load.partition] = load }
@@ -89,8 +89,8 @@ extension BrokerShard {
     /// Segments that are not written to any more.
     var closedSegmentCount: Int { partitions.values.reduce(0) { $0 + max(0, $1.log.segmentByteCounts.count - 1) } }
 
-    /// The loads of the partitions that this shard leads, and a new sample for their rates. What has just begun to be led is
-    /// left out: the controller still has what the leader before told.
+    /// Samples the rates of the partitions that this shard leads and returns their loads. Newly led partitions are left
+    /// out, because the controller still has the previous leader's figures.
     func measureLoads() -> [PartitionLoad] {
         let now = now
         return partitions.values.filter(\.isLeader).compactMap { partition in

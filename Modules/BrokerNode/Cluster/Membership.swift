@@ -6,25 +6,25 @@ internal import Primitives
 package import Settings
 internal import StorageEngine
 
-/// Keeps this broker a member of its cluster: registers it, says regularly that it lives, and takes its leave.
+/// Keeps this broker a member of its cluster: registers it, sends heartbeats, and performs the controlled shutdown.
 ///
-/// Runs on the shard that has the way to the controller. A registration lasts as long as the process, unless somebody else
-/// takes the broker's id or the cluster forgets the broker: then it registers again, and a process that is refused ends.
+/// It runs on the controller's shard. A registration lasts as long as the process, unless another process takes the
+/// broker's id or the cluster forgets the broker. The broker then registers again, and stops if it is refused.
 /// - SeeAlso: docs/decisions/0013-elections-and-in-sync-sets.md; KIP-631, KIP-841
 package final class Membership {
-    /// Why the controller will not have this broker, in words that say what to do.
+    /// Why the controller refuses this broker, in words that say what to do.
     package struct Refusal: Error, Sendable {
         package let description: String
     }
 
-    /// A broker that leaves and hears of no controller for so long goes without.
+    /// A broker that is shutting down stops without permission if no controller answers for this long.
     private static let silenceMilliseconds: Int64 = 5_000
-    /// Between two attempts to register.
+    /// The pause between attempts to register.
     private static let retryMilliseconds: Int64 = 200
-    /// Another process with this id may just have been killed: its session has to end first. One that lives longer than
-    /// this is not going to.
+    /// How long to wait for the session of another process with this id, which may just have been killed. A session
+    /// that lasts longer belongs to a live process.
     private static let duplicateTimeoutMilliseconds: Int64 = 15_000
-    /// An answer that takes longer is not waited for: the next heartbeat is sent.
+    /// If a heartbeat gets no answer within this time, the next one is sent anyway.
     private static let answerMilliseconds: Int64 = 1_000
 
     private unowned let shard: BrokerShard
@@ -34,26 +34,26 @@ package final class Membership {
     package private(set) var epoch: BrokerEpoch?
     private var joining: [(Result<Void, Refusal>) -> Void] = []
     private var leaving: [() -> Void] = []
-    /// Called when the cluster refuses this broker after it had joined: the process has nothing left to do.
+    /// Called if the cluster refuses this broker after it has joined. The process should then stop.
     package var registrationRefused: (Refusal) -> Void = { _ in }
-    /// One registration is under way, or waits to be tried again, however many heartbeats ask for it.
+    /// Whether a registration is in flight or waiting for a retry. There is never more than one.
     private var isRegistering = false
     private var duplicateSince: Instant?
-    /// A controller has answered since this broker began to leave.
+    /// Whether a controller has answered since this broker began to shut down.
     private var hasHeard = false
     private var isStarted = false
     private var hasLeft = false
     /// When an active controller last answered a heartbeat.
     private(set) var acknowledgedAt: Instant?
-    /// Partitions of this broker in whose in-sync set it has not been since its start; nil before the first look.
+    /// The partitions whose in-sync set this broker has not joined since it started. Nil before the first check.
     var awaited: Set<PartitionID>?
-    /// When the heartbeat was sent that has no answer yet.
+    /// When the unanswered heartbeat was sent.
     private var beatSince: Instant?
-    /// Sends a heartbeat before the next one is due, while somebody waits for what it brings.
+    /// The timer for an early heartbeat, used while the broker is joining or leaving.
     private var beatingSoon: TimerID?
     private var loads = LoadReporter()
     private var isMeasuring = false
-    /// On all shards, when they were measured last.
+    /// The total over all shards at the last measurement.
     private var closedSegmentCount = 0
     private let pacer: MovePacer
 
@@ -64,10 +64,10 @@ package final class Membership {
         pacer = MovePacer(shard: shard)
     }
 
-    /// Registers the broker; `done` is called when it may lead partitions, or will never be allowed to.
+    /// Registers the broker. `done` is called when it may lead partitions, or has been refused for good.
     ///
-    /// - Parameter rpc: Where other nodes reach it; nil while it is not known. Called again with an address, it tells the
-    ///   cluster.
+    /// - Parameter rpc: The address at which other nodes reach the broker, or nil if it is not known yet. Calling again
+    ///   with a new address updates the registration.
     package func join(rpc: RPCEndpoint?, done: @escaping (Result<Void, Refusal>) -> Void) {
         joining.append(done)
         guard !isStarted || rpc != self.rpc else { return settle() }
@@ -76,7 +76,7 @@ package final class Membership {
         register()
     }
 
-    /// Hands everything over; `done` is called when the cluster does without this broker, or has had the time to.
+    /// Starts a controlled shutdown. `done` is called when the controller lets the broker go, or the time is up.
     package func leave(withinMilliseconds milliseconds: Int64, done: @escaping () -> Void) {
         guard isStarted, epoch != nil, !hasLeft else { return done() }
         leaving.append(done)
@@ -123,7 +123,7 @@ package final class Membership {
         (isRegistering, duplicateSince) = (false, nil)
         let isFirst = self.epoch == nil
         self.epoch = epoch
-        // A caller that waits has only told the cluster another address.
+        // If a caller is waiting, this registration only changed the address and is not worth logging.
         if !isFirst, joining.isEmpty {
             shard.logger.notice("registered again, with epoch \(epoch)", limitedBy: "registration")
         }
@@ -179,9 +179,9 @@ package final class Membership {
         }
     }
 
-    /// Another broker leaves, and goes when all have said that they know it.
+    /// Sends a heartbeat at once, because a broker that is shutting down waits until all others have seen that.
     func acknowledgeDeparture() {
-        // One that is under way does not say it.
+        // A heartbeat already in flight carries an older metadata offset.
         beatSince = nil
         sendHeartbeat()
     }
@@ -207,20 +207,20 @@ package final class Membership {
                 answered(status)
             case .success(.failure(let refusal)):
                 guard isLatest else { return }
-                // The cluster does without it already.
+                // The controller has already dropped this broker, so the shutdown is complete.
                 guard leaving.isEmpty else { return left() }
                 shard.logger.warning("registering again: \(refusal)", limitedBy: "registration")
                 register()
             case .failure(let failure):
                 shard.logger.warning("no controller takes the heartbeat: \(failure)", limitedBy: "heartbeat")
                 guard !leaving.isEmpty else { return }
-                // In a cluster of its own nobody can take over. Elsewhere the next active controller lets it go.
+                // A standalone node has no other controller to wait for. In a cluster, retry with the next one.
                 shard.controller == nil ? beatSoon(afterMilliseconds: Self.retryMilliseconds) : left()
             }
         }
     }
 
-    /// Asks the shards three times between two looks of the balancer what the partitions cost that are led here.
+    /// Measures the load of the partitions led here, three times per balancer interval.
     private func measureLoads() {
         let interval = max(100, Int64(shard.configs.settings[.balanceIntervalMilliseconds]) / 3)
         shard.schedule(afterMilliseconds: interval) { [weak self] in
@@ -239,7 +239,8 @@ package final class Membership {
 
     private func answered(_ status: BrokerStatus) {
         acknowledgedAt = shard.now
-        // Also where nobody asks: a replica that is slow later must not look like one that has not come yet.
+        // Keep this up to date even without health checks, so that a replica that falls behind later is not mistaken
+        // for one that has never caught up.
         _ = shard.absence()
         hasHeard = !leaving.isEmpty
         if status.shouldShutDown, !leaving.isEmpty { return left() }
@@ -258,7 +259,7 @@ package final class Membership {
         }
     }
 
-    /// Tells who waits for the membership when every shard works on it.
+    /// Completes the pending `join` calls once every shard has seen the membership.
     private func settle() {
         guard shard.isMember, !joining.isEmpty else { return }
         let waiting = joining
@@ -278,6 +279,6 @@ package final class Membership {
 }
 
 extension BrokerShard {
-    /// Whether the metadata of this shard knows this start of the broker, and lets it lead.
+    /// Whether this shard's metadata shows this incarnation of the broker as registered and not fenced.
     var isMember: Bool { isRegistered && image.broker(node.id)?.isFenced == false }
 }

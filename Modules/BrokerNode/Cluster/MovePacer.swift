@@ -6,16 +6,16 @@ internal import Primitives
 internal import Replication
 internal import Settings
 
-/// Sets the pace at which this broker copies for moves, by what its shards say of those who wait.
+/// Sets the rate at which this broker copies for partition moves, from how long producers and leaders wait for it.
 ///
-/// Runs on the shard that keeps the broker in its cluster.
+/// It runs on the controller's shard.
 /// - SeeAlso: docs/decisions/0023-moves-give-way.md
 final class MovePacer {
     private static let windowMilliseconds: Int64 = 1_000
 
     private unowned let shard: BrokerShard
     private var pace: MovePace?
-    /// By shard.
+    /// The counters of each shard at the end of the previous window.
     private var before: [MoveFacts] = []
     private var isLooking = false
 
@@ -54,8 +54,8 @@ final class MovePacer {
         share(pace.bytesPerSecond, among: windows.map(\.isCopying), ordered)
     }
 
-    /// Shards that copy share the rate of moves, and those that an operator has set; one that begins gets its part of the whole
-    /// until the next look.
+    /// Divides the move rate and the operator's throttle rates among the shards that are copying. A shard that starts
+    /// copying later gets an even share of the whole until the next window.
     private func share(_ rate: Int64, among moving: [Bool], _ ordered: [Bool]) {
         for (index, (movers, sharers)) in zip(Self.sharers(moving), Self.sharers(ordered)).enumerated() {
             let moveRate = max(1, rate / Int64(movers))
@@ -68,21 +68,21 @@ final class MovePacer {
         }
     }
 
-    /// Among how many each shard has to share.
+    /// For each shard, the number of shards that it shares the rate with.
     private static func sharers(_ copying: [Bool]) -> [Int] {
         let count = copying.count { $0 }
         return copying.map { $0 ? count : copying.count }
     }
 }
 
-/// What a shard has counted that says how fast moves may copy.
+/// The counters of one shard that decide how fast moves may copy.
 struct MoveFacts: Sendable {
     fileprivate var producers = Waits()
     fileprivate var leaders = Waits()
     fileprivate var copiedByteCount: UInt64 = 0
     fileprivate var heldBackCount: UInt64 = 0
     fileprivate var orderedStepCount: UInt64 = 0
-    /// It waits until a large batch is paid for.
+    /// Whether the shard is still waiting for the operator's throttle, as after a large batch.
     fileprivate var owesOrdered = false
     fileprivate var isHeldBack = false
 

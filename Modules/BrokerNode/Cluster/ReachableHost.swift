@@ -2,7 +2,7 @@
 
 internal import FoundationEssentials
 
-/// Under which others reach what listens at `host`: this machine's name where that is on all of its addresses.
+/// The host name to advertise for a listener bound to `host`: this machine's name if `host` is a wildcard.
 func reachableHost(_ host: String) -> String {
     ["", "0.0.0.0", "::"].contains(host) ? ProcessInfo.processInfo.hostName : host
 }

@@ -4,7 +4,7 @@ internal import Primitives
 internal import StorageEngine
 
 extension BrokerShard {
-    /// Partitions of this shard that are due, and those that were but failed, in no order.
+    /// The partitions of this shard that are due for compaction, including those that failed before, in any order.
     func compactionCandidates() -> [CompactionCandidate] {
         guard directory != .failed else { return [] }
         let wall = wallClock
@@ -16,7 +16,8 @@ extension BrokerShard {
         }
     }
 
-    /// One pass over a partition of this shard; its work is done elsewhere, its segments are exchanged here.
+    /// Runs one compaction pass over a partition of this shard. The worker rewrites segments, and the shard swaps them
+    /// in.
     func compact(
         _ id: PartitionID, with worker: CleanerWorker, _ limits: CompactionLimits,
         reply: @escaping (CompactionOutcome) -> Void
@@ -28,14 +29,14 @@ extension BrokerShard {
             case .success(let aborted): begin(partition, aborted, with: worker, limits, reply: reply)
             case .failure(.disk(let fault)): reply(.failed(.log(.disk(fault))))
             case .failure(.closed): reply(.failed(.log(.closed)))
-            // Many indexes are on the device; the next attempt finds those that were read here.
+            // Too many indexes had to be read from the device. The next attempt finds those cached.
             case .failure(.cold): reply(.nothing)
             case .failure(.damaged), .failure(.offsetOutOfRange): reply(.nothing)
             }
         }
     }
 
-    /// The aborted transactions of the whole log as far as it may be compacted.
+    /// The aborted transactions below the last stable offset, which is as far as compaction may go.
     private func aborted(
         in partition: Partition, reply: @escaping (Result<[AbortedTransaction], ReadRefusal>) -> Void
     ) {
@@ -65,7 +66,7 @@ extension BrokerShard {
         let secret: (UInt64, UInt64) = (generator.next(), generator.next())
         do throws(LogFault) {
             try partition.withLog { log throws(LogFault) in
-                // While records are on their way to the device it is only taken; the next look finds it written.
+                // While a synchronize is in flight this only captures the checkpoint. A later attempt writes it.
                 if log.compactionNeedsCheckpoint { _ = try log.writeCheckpoint(on: disk) }
             }
         } catch {
@@ -102,7 +103,7 @@ extension BrokerShard {
                 shard.advance(job, of: partition, with: worker, reply: reply)
             case .finished: reply(shard.finish(job, in: partition))
             case .failed(let trouble):
-                // Records that are trimmed away under the pass take their files with them.
+                // The pass may have failed only because a trim removed its files.
                 guard partition.log.stillHolds(job.pass) else { return reply(.nothing) }
                 if case .pass(.damaged(let damage)) = trouble { shard.note(damage, in: partition) }
                 reply(.failed(trouble))
@@ -117,7 +118,7 @@ extension BrokerShard {
         } catch { noteFault(.disk(error)) }
     }
 
-    /// - Returns: How the pass ends, when it cannot go on.
+    /// - Returns: The outcome of the pass if it cannot continue, otherwise nil.
     private func exchange(_ segment: CleanedSegment, in partition: Partition) -> CompactionOutcome? {
         do throws(LogFault) {
             let isDone = try partition.withLog { log throws(LogFault) in

@@ -5,10 +5,9 @@ internal import Primitives
 internal import Settings
 internal import StorageEngine
 
-/// Keeps a broker's compacted partitions compacted: finds out which is next, one pass at a time, and never gives up.
+/// Schedules compaction for the whole broker. It runs one pass at a time and keeps retrying partitions that fail.
 ///
-/// Lives on the shard that also looks after the data folder; passes belong to the partitions' shards, their work to
-/// `CleanerWorker`.
+/// It runs on the controller's shard. Each pass belongs to its partition's shard, and `CleanerWorker` does the I/O.
 final class Cleaner {
     private unowned(safe) let shard: BrokerShard
     let worker: CleanerWorker
@@ -78,7 +77,7 @@ struct CleanerCounts: Sendable {
     private(set) var writtenByteCount: UInt64 = 0
     private(set) var removedRecordCount: UInt64 = 0
     private(set) var busyNanoseconds: UInt64 = 0
-    /// Of the largest pass.
+    /// The size of the largest offset map that a pass has used.
     private(set) var mapByteCountMax = 0
 
     mutating func note(_ outcome: CompactionOutcome, nanoseconds: Int64) {
@@ -97,7 +96,7 @@ struct CleanerCounts: Sendable {
 }
 
 extension CompactionTrouble {
-    /// For people, without a full stop.
+    /// A description for log messages, without a full stop.
     var sentence: String {
         switch self {
         case .pass(.damaged(let damage)):

@@ -39,7 +39,7 @@ package enum CompactionOutcome: Sendable {
 package enum CompactionTrouble: Error, Sendable {
     case pass(CompactionFault)
     case log(LogFault)
-    /// The worker has no disk of its own.
+    /// The worker could not open the data folder.
     case noDisk(DiskFault)
 }
 
@@ -52,15 +52,15 @@ package struct CleanerSchedule {
         var retry: Instant
     }
 
-    /// Between two attempts at a partition: this, doubled with each failure, up to the other.
+    /// The pause before a failed partition is retried. It doubles with each failure, up to the maximum.
     package static let retryMillisecondsMin: Int64 = 15_000
     package static let retryMillisecondsMax: Int64 = 600_000
 
     private var failures: [PartitionID: Failure] = [:]
-    /// Partitions of which the last attempt found nothing to do.
+    /// The partitions whose last attempt found nothing to do, and when to try them again.
     private var resting: [PartitionID: Instant] = [:]
 
-    /// How long a partition rests where there was nothing to do (`log.cleaner.backoff.ms`).
+    /// The pause after an attempt that found nothing to do (`log.cleaner.backoff.ms`).
     private let restMilliseconds: Int64
 
     package init(restMilliseconds: Int64 = 15_000) { self.restMilliseconds = restMilliseconds }
@@ -73,8 +73,8 @@ package struct CleanerSchedule {
         }.sorted { ($0.topic, $0.partition) < ($1.topic, $1.partition) }
     }
 
-    /// Internal topics first, as coordinators replay them; then who waits longer than `max.compaction.lag.ms`; then by dirty
-    /// ratio.
+    /// The partition to compact next. Internal topics come first, because coordinators replay them. Then come
+    /// partitions past `max.compaction.lag.ms`, then those with the highest dirty ratio.
     package mutating func next(of candidates: [CompactionCandidate], at now: Instant) -> CompactionCandidate? {
         let known = Set(candidates.map(\.partition))
         failures = failures.filter { known.contains($0.key) }
@@ -101,12 +101,12 @@ package struct CleanerSchedule {
 }
 
 extension UncleanablePartition {
-    /// For people.
+    /// The partition's name in messages.
     var name: String { "\(topic)-\(partition.index)" }
 }
 
 extension CompactionCandidate {
-    /// For people.
+    /// The partition's name in messages.
     var name: String { "\(topic)-\(partition.index)" }
 
     func comesBefore(_ other: CompactionCandidate) -> Bool {

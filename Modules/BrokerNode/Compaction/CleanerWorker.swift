@@ -7,21 +7,21 @@ internal import StorageEngine
 internal import Synchronization
 internal import Transport
 
-/// A pass on its way between the shard that owns the partition and the worker.
+/// A compaction pass that is handed back and forth between its partition's shard and the worker.
 final class CompactionJob: @unchecked Sendable {
-    // Proof of @unchecked: handed over as a whole, to the worker by `advance` and back by its answer; whoever has handed it
-    // over does not touch it.
+    // Proof of @unchecked: `advance` hands the job to the worker and the answer hands it back. Only the side that holds
+    // the job touches it.
     var pass: LogCompaction
 
     init(_ pass: LogCompaction) { self.pass = pass }
 }
 
-/// Where a pass has got to.
+/// What the worker reports to the shard about a pass.
 enum CompactionStep: Sendable {
     case cleaned(CleanedSegment)
     case finished
     case failed(CompactionTrouble)
-    /// The node is stopping; what the pass had not handed over is removed.
+    /// The node is stopping. The pass's unfinished output has been removed.
     case stopped
 }
 
@@ -41,7 +41,7 @@ final class CleanerWorker: @unchecked Sendable {
         throttle = CleanerThrottle(bytesPerSecondMax: bytesPerSecondMax)
     }
 
-    /// Steps a pass until it has something for the shard, whose loop then gets the answer.
+    /// Runs a pass until it has a result for the shard, and then calls `then` on that shard's loop.
     func advance(_ job: CompactionJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
     {
         queue.async { [self] in
@@ -50,14 +50,14 @@ final class CleanerWorker: @unchecked Sendable {
         }
     }
 
-    /// Closes and removes what a pass has not handed over.
+    /// Closes and removes the unfinished output of a pass.
     func abandon(_ job: CompactionJob) {
         queue.async { [self] in
             if let disk { job.pass.abandon(on: disk) }
         }
     }
 
-    /// Ends what is under way within a few steps; returns when the worker touches the data folder no more.
+    /// Stops the current pass within a few steps, and returns once the worker no longer uses the data folder.
     func stop() async {
         isStopping.store(true, ordering: .relaxed)
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
@@ -90,7 +90,7 @@ final class CleanerWorker: @unchecked Sendable {
         }
     }
 
-    /// Only calls that wait are made on it, so the cheapest mechanism will do.
+    /// The worker makes only blocking calls, so the cheapest disk mechanism is enough.
     private func openedDisk() throws(DiskFault) -> FileDisk {
         if let disk { return disk }
         let opened = try FileDisk.open(at: path, preferring: .threads)
@@ -106,9 +106,9 @@ extension CompactionCounts {
 /// Spreads compaction's bytes over time (`log.cleaner.io.max.bytes.per.second`).
 struct CleanerThrottle {
     private let bytesPerSecondMax: Double
-    /// When all bytes so far are within the rate, in nanoseconds of the monotonic clock.
+    /// The time at which the bytes so far are within the rate, in nanoseconds of the monotonic clock.
     private var settled: UInt64 = 0
-    /// A pause is cut into these, so that a stop need not wait for it.
+    /// A pause is split into sleeps of this length, so that a stop need not wait for all of it.
     private static let pieceMicroseconds: UInt32 = 50_000
 
     init(bytesPerSecondMax: Double) { self.bytesPerSecondMax = bytesPerSecondMax }

@@ -37,8 +37,8 @@ extension BrokerShard {
         }
     }
 
-    /// Charges the client for what it sent. Where it exceeds its quota, the requests behind this one wait from now on, not only
-    /// from the answer on: else all that have come meanwhile would be taken at once, and add up to one long wait.
+    /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
+    /// response. Otherwise all requests that arrive meanwhile would be accepted at once and add up to one long wait.
     private func charge(_ context: RequestContext) {
         let wait = context.rates?.produce?.use(Double(context.byteCount), at: now) ?? 0
         if wait > 0 { context.connection.mute(forNanoseconds: wait) }
@@ -72,7 +72,7 @@ extension BrokerShard {
         context.version >= 13 ? resolve(topic.topicID, index) : resolve(topic.name, index)
     }
 
-    /// As `answerProduce`; records that were taken are answered in memory that serves all requests for one partition.
+    /// Like `answerProduce` for a single partition. A successful append is answered from a reusable response.
     private func answerOne(
         _ request: ProduceRequest, _ answer: Result<ProducedBatch, ProduceFailure>, _ context: RequestContext
     ) {
@@ -91,7 +91,7 @@ extension BrokerShard {
     ) {
         let wait = context.rates?.produce?.waitNanoseconds(at: now) ?? 0
         guard request.acks != 0 else {
-            // Without an answer, closing is the only way to say no; the client then asks for new metadata.
+            // With acks=0, only closing the connection can report an error. The client then refreshes its metadata.
             let failures = answers.compactMap(\.failure)
             for failure in failures { metrics.rejectedBatch(failure.kafkaCode) }
             if !failures.isEmpty { context.connection.stream?.close() }
@@ -144,7 +144,7 @@ extension BrokerShard {
             response.errorCode = failure.kafkaCode.rawValue
             response.baseOffset = -1
             switch failure {
-            // Java's producer repeats the batch for as long as it does not know where the log begins.
+            // The Java producer keeps retrying the batch until it learns the log start offset.
             case .refused(.unknownProducer(_, _, let logStart)): response.logStartOffset = logStart.rawValue
             case .refused(.endOffsetChanged(let end)): response.baseOffset = end.rawValue
             default: break
@@ -164,7 +164,7 @@ extension BrokerShard {
 }
 
 extension ProduceResponse {
-    /// For one partition, with its fields still to be set.
+    /// An empty response for one partition, for the caller to fill in.
     static var single: ProduceResponse {
         var topic = TopicProduceResponse()
         topic.partitionResponses = [PartitionProduceResponse()]
@@ -179,12 +179,12 @@ struct ProducedRecords: Sendable {
     let resolved: ResolvedPartition
     let bytes: SharedBytes?
     let acks: RequiredAcks?
-    /// Where the partition has to end; nil: anywhere.
+    /// The append is refused unless the partition ends at this offset. Nil accepts any end.
     let expectedEnd: Offset?
     /// How long the client waits for acknowledgement by all replicas.
     let timeoutMilliseconds: Int64
     let transactionalID: String?
-    /// Of the request.
+    /// The version of the Produce request.
     let version: Int16
     /// The producer, whose rights count for dead letters; nil where access is not controlled.
     let client: ClientIdentity?
@@ -204,7 +204,7 @@ extension BrokerShard {
         case .unknownTopicID: return reply(.failure(.unknownTopicID))
         case .refused(let code): return reply(.failure(.unauthorized(code)))
         }
-        // The metadata knows it: this broker has given its replica up.
+        // The partition exists, but this broker no longer has a replica of it.
         guard let partition = partitions[id] else { return reply(.failure(.notLeader)) }
         guard let acks = records.acks else { return reply(.failure(.invalidAcks)) }
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
@@ -242,11 +242,11 @@ extension BrokerShard {
         }
     }
 
-    /// Why a partition of this shard takes no records now.
+    /// Why a partition of this shard cannot accept records now, or nil if it can.
     func refusal(of acks: RequiredAcks, by partition: Partition) -> ProduceFailure? {
         guard partition.isLeader else { return .notLeader }
         guard directory == .healthy else { return .directory(directory) }
-        // Only who asks for all replicas pays for a copy of what is known of them.
+        // Check `acks` first, so that only `acks=all` pays for the copy of the leader state.
         guard acks == .all, let leader = partition.leader, leader.isUnderMinInSync else { return nil }
         return .notEnoughReplicas(
             inSync: leader.assignment.inSync.count, min: partition.settings.inSyncReplicasMin)
@@ -282,7 +282,7 @@ extension BrokerShard {
         do throws(RecordsError) {
             return try valid.recompressed(to: codec, using: codecs.decompressor, codecs.compressor)
         } catch {
-            // It has just been walked, so only a refusal to expand is left.
+            // The batch has just been validated, so only decompression can still fail.
             guard case .undecompressible(let refusal) = error else {
                 preconditionFailure("a validated batch cannot be read again: \(error)")
             }
@@ -306,7 +306,7 @@ extension BatchHeader {
 }
 
 extension Batch {
-    /// The header with another time, and the checksum that goes with it.
+    /// A copy of the header with a new timestamp and a matching checksum.
     fileprivate func header(stampedAt maxTimestamp: Timestamp, _ type: TimestampType) -> BatchHeader {
         var changed = header
         changed.maxTimestamp = maxTimestamp

@@ -8,7 +8,7 @@ internal import StorageEngine
 
 extension BrokerShard {
     func fetch(_ request: FetchRequest, _ context: RequestContext) {
-        // Replicas fetch over our own RPC; a client that claims to be one gets nothing (CVE-2018-1288).
+        // Replicas use the framed RPC, so a client that claims to be a replica is refused (CVE-2018-1288).
         guard request.replicaID < 0, request.replicaState.replicaID < 0 else {
             return refuseFetch(.clusterAuthorizationFailed, context)
         }
@@ -43,7 +43,7 @@ extension BrokerShard {
 }
 
 extension FetchTopic {
-    /// Whether a topic may be called so. A session remembers no other names, which could be as long as a string can be.
+    /// Whether the name is short enough for a topic. Sessions store no longer names, which would waste memory.
     fileprivate var canExist: Bool {
         guard case .name(let name) = self else { return true }
         return name.utf8.count <= TopicName.byteCountMax
@@ -62,7 +62,7 @@ extension FetchTarget {
     }
 }
 
-/// One fetch request that is answered when enough bytes are there or its time is up.
+/// A fetch request that is answered when enough bytes are available or its wait time has passed.
 final class LongPoll {
     private typealias Outcome = Result<PartitionRead, ReadFailure>
 
@@ -71,15 +71,15 @@ final class LongPoll {
     private let request: FetchRequest
     private let fetch: FetchSessions.Fetch
     private var addresses: [ResolvedPartition] = []
-    /// Of the access rules that `addresses` were looked up by.
+    /// The generation of the access rules that `addresses` were checked against.
     private var securityGeneration: UInt64 = 0
     private var deadlineTimer: TimerID?
     private var deadline: Instant
     private var isDone = false
-    /// True while a read is under way; records that arrive meanwhile are seen by looking again.
+    /// True while a read is in progress. If records arrive meanwhile, the partitions are read again.
     private var isReading = false
     private var mustLookAgain = false
-    /// Watches set on the shards, to be taken off at the end.
+    /// The watches registered on the shards. They are removed when the fetch ends.
     private var watches: [(shard: Int, watch: UInt64, partitions: [PartitionID])] = []
     private var isWatching = false
 
@@ -107,7 +107,7 @@ final class LongPoll {
         gate?.tell()
     }
 
-    /// Since version 11 a consumer says where it is, and takes records from a follower (KIP-392).
+    /// From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
     private var reader: RecordReader {
         RecordReader(
             mayReadFollower: context.version >= 11, readsCommitted: readsCommitted,
@@ -118,17 +118,17 @@ final class LongPoll {
 
     private var byteCountMax: Int {
         let asked = min(max(0, Int(request.maxBytes)), shard.limits.fetchByteCountMax)
-        // More than its quota allows at once is never sent at once, a first batch excepted.
+        // A response never exceeds the burst size of the client's quota, except for its first batch.
         guard let fetch = context.rates?.fetch else { return asked }
         return Int(min(Double(asked), fetch.limit.burst))
     }
     private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
 
-    /// Reads what is there, and answers or waits for more.
+    /// Reads the available records, and either answers or waits for more.
     func read() {
         isReading = true
         mustLookAgain = false
-        // What waits for records may have lost the right to them.
+        // The client may have lost its permission while it was waiting.
         if securityGeneration != shard.securityGeneration { lookUpAddresses() }
         var places = Array(repeating: [Int](), count: shard.node.shardCount)
         for (place, address) in addresses.enumerated() {
@@ -213,7 +213,7 @@ final class LongPoll {
         if isDone { unwatch() }
     }
 
-    /// Something that was waited for has happened: records, or the end of the time.
+    /// Reads again because records have arrived or the deadline has passed.
     private func lookAgain() {
         guard !isDone else { return }
         if isReading { mustLookAgain = true } else { read() }
@@ -293,7 +293,7 @@ final class LongPoll {
     }
 }
 
-/// A fetch response as it is put together.
+/// Builds a fetch response.
 private struct FetchAnswer {
     private(set) var topics: [FetchResponse.FetchableTopicResponse] = []
     private(set) var records: [FetchedRecords] = []
@@ -332,7 +332,7 @@ private struct FetchAnswer {
 // MARK: On the partitions' shard
 
 extension BrokerShard {
-    /// Reads partitions one after the other until `byteCountMax` is used up; the rest is told its offsets only.
+    /// Reads the partitions in order until `byteCountMax` is used up. The remaining ones report only their offsets.
     func readAll(
         _ asked: [(ResolvedPartition, FetchTarget)], for reader: RecordReader, byteCountMax: Int,
         reply: @escaping ([Result<PartitionRead, ReadFailure>]) -> Void
@@ -357,7 +357,7 @@ extension BrokerShard {
                 continue
             }
             guard let partition = partitions[id] else {
-                // The metadata knows it: this broker has given its replica up.
+                // The partition exists, but this broker no longer has a replica of it.
                 outcomes.append(.failure(.notLeader))
                 continue
             }
@@ -370,7 +370,7 @@ extension BrokerShard {
                 if isImmediate {
                     immediate = outcome
                 } else {
-                    // The device answered later: go on from here.
+                    // The read had to wait for the device, so resume the loop from here.
                     let found = outcome.recordByteCount
                     readNext(
                         asked, for: reader, byteCountLeft: max(0, byteCountLeft - found),
@@ -386,8 +386,8 @@ extension BrokerShard {
         reply(outcomes)
     }
 
-    /// Calls `wake`, at least once, when one of the partitions has a high watermark above the given one, or a last stable
-    /// offset.
+    /// Calls `wake` at least once when a partition's high watermark rises above the given offset. With `readsCommitted`
+    /// it watches the last stable offset instead.
     func watch(
         _ watched: [(PartitionID, Offset)], readsCommitted: Bool = false, wake: @escaping () -> Void
     ) -> UInt64 {
@@ -418,7 +418,7 @@ extension FetchResponse.AbortedTransaction {
 }
 
 extension ReadFailure {
-    /// Why nothing is read at an address that is not known.
+    /// The failure for a partition that could not be resolved.
     fileprivate init(_ address: ResolvedPartition) {
         switch address {
         case .known(let id): preconditionFailure("partition \(id) can be read")

@@ -4,15 +4,15 @@ internal import KafkaProtocol
 internal import Primitives
 internal import StorageEngine
 
-/// Which offset a client wants to know. The numbers stand where a time would.
+/// The offset that a client asks for. The special cases are sent as negative numbers in the timestamp field.
 private enum OffsetQuery: Sendable {
     case latest
     case earliest
     /// The record with the largest timestamp (KIP-734).
     case maxTimestamp
-    /// First offset on this machine's disk, which without tiering is the first (KIP-405).
+    /// The first offset on the local disk (KIP-405). Without tiered storage it equals `earliest`.
     case earliestLocal
-    /// Last offset in tiered storage (KIP-1005), or first that waits to go there (KIP-1023); there is none.
+    /// The last offset in tiered storage (KIP-1005) or the first that awaits upload (KIP-1023). Neither exists here.
     case tiered
     case time(Timestamp)
 
@@ -36,10 +36,10 @@ private struct OffsetQuestion: Sendable {
 }
 
 extension BrokerShard {
-    /// How long a question for the end waits for the high watermark: within it nearly always comes.
+    /// How long a request waits for the high watermark to catch up. That is nearly always enough.
     private static let endMilliseconds: Int64 = 500
 
-    /// Calls `body` when the high watermark covers all that clients know to be stored, or after `endMilliseconds`.
+    /// Calls `body` once the high watermark covers every acknowledged record, or after `endMilliseconds`.
     func awaitAcknowledgedEnd(of partition: Partition, then body: @escaping () -> Void) {
         partition.awaitAcknowledgedEnd(until: now.advanced(byMilliseconds: Self.endMilliseconds)) { _ in body() }
         markAwaited(partition)
@@ -71,7 +71,7 @@ extension BrokerShard {
                         answer.timestamp = found.timestamp.rawValue
                         if context.version >= 4 { answer.leaderEpoch = found.leaderEpoch.rawValue }
                     case .success(nil): break
-                    // Version 5 is the first that knows of offsets that are not available yet (KIP-207).
+                    // OFFSET_NOT_AVAILABLE exists only from version 5 on (KIP-207).
                     case .failure(.offsetNotAvailable) where context.version < 5:
                         answer.errorCode = ErrorCode.leaderNotAvailable.rawValue
                     case .failure(let code): answer.errorCode = code.rawValue

@@ -8,11 +8,11 @@ internal import Primitives
 internal import Settings
 
 extension BrokerShard {
-    /// How long a client waits for a topic that its question creates.
+    /// How long a request waits for a topic that it creates automatically.
     private static let creationMilliseconds: Int64 = 1_000
 
     func metadata(_ request: MetadataRequest, _ context: RequestContext) {
-        // Version 0 says "all" with an empty list, later ones with null.
+        // Version 0 asks for all topics with an empty list, later versions with null.
         guard let named = request.topics, context.version > 0 || !named.isEmpty else {
             let visible = image.topicsByName().filter { allows(context.connection.client, .describe, .topic, $0.name) }
             return answerMetadata(visible.map { describe($0, context) }, request, context)
@@ -25,12 +25,12 @@ extension BrokerShard {
             .filter { !$0.isEmpty && image.topic(named: $0) == nil }
         guard mayCreate, !missing.isEmpty else { return answerMetadata(wanted, but: refused, request, context) }
         create(Set(missing).filter { InternalTopic(rawValue: $0) == nil }.sorted(), for: context) { [self] wait in
-            // A refusal shows as what it left: a topic that is not there, or a name that cannot be.
+            // A failed creation is reported as an unknown topic or an invalid name.
             answerMetadata(wanted, but: refused, request, context, afterCreation: true, waitNanoseconds: wait)
         }
     }
 
-    /// Topics that the client may not see, and those that are not there and that it may not have made.
+    /// The topics that the client may not describe, and the missing topics that it may not create.
     private func refused(
         _ topics: [MetadataRequest.MetadataRequestTopic], mayCreate: Bool, _ context: RequestContext
     ) -> Set<TopicReference> {
@@ -44,12 +44,12 @@ extension BrokerShard {
         return Set(refused.map(\.reference))
     }
 
-    /// Makes topics that a client asks about, or waits while they are made for another.
+    /// Creates the topics that a client asked about, or waits for a creation that another client started.
     ///
-    /// - Parameter reply: Called once, with how long the client is to be held back: when one of them is decided, or after a second,
-    ///   as other requests of the connection wait behind this one.
+    /// - Parameter reply: Called once, with the client's throttle time in nanoseconds. That happens when the first
+    ///   creation ends, or after a second, because later requests of the connection wait behind this one.
     private func create(_ names: [String], for context: RequestContext, then reply: @escaping (Int64) -> Void) {
-        // What the quota of mutations does not admit is not there yet: a client asks again.
+        // A topic that exceeds the mutation quota is reported as unknown, so the client asks again.
         var gate = MutationGate(context, strictFrom: 0, at: now)
         let settings = configs.settings
         let new = names.filter { creations[$0] == nil }.map { NewTopic(name: $0) }
@@ -68,7 +68,7 @@ extension BrokerShard {
         schedule(afterMilliseconds: Self.creationMilliseconds) { answer() }
         guard !new.isEmpty else { return }
         command(CreateTopics(new)) { [self] result in
-            // The response has no room for it, and a client that is not told asks again and again.
+            // Audit policy violations, since the response cannot carry them and the client keeps retrying.
             for case (let topic, .failure(.policies(let violations))) in zip(new, (try? result.get()) ?? []) {
                 audit(
                     AuditEvent(
@@ -100,7 +100,7 @@ extension BrokerShard {
         answerMetadata(topics, request, context, waitNanoseconds: waitNanoseconds)
     }
 
-    /// Why a topic is not there; nil stands for one that was named by id.
+    /// The error code for a topic that does not exist. `name` is nil if the client asked by id.
     private func unknownCode(_ name: String?) -> ErrorCode {
         guard let name else { return .unknownTopicID }
         return TopicName.problem(of: name) == nil ? .unknownTopicOrPartition : .invalidTopicException

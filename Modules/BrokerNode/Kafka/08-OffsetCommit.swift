@@ -22,7 +22,7 @@ extension BrokerShard {
                         TopicPartition(topic: found.name, partition: PartitionIndex(partition.partitionIndex)),
                         offset: Offset(partition.committedOffset),
                         leaderEpoch: LeaderEpoch(partition.committedLeaderEpoch),
-                        // No record has room for the id and an expiry.
+                        // No version of the offset record holds both a topic id and an expiry time.
                         metadata: partition.committedMetadata, topicID: retention ? .zero : found.id))
             }
         }
@@ -74,7 +74,7 @@ extension BrokerShard {
 }
 
 extension GroupRefusal {
-    /// Before version 9 a client that commits to a group that is not there learns that its generation is gone.
+    /// Before version 9, a commit to an unknown group is answered with ILLEGAL_GENERATION.
     fileprivate func commitCode(_ version: Int16) -> ErrorCode {
         self == .groupNotFound && version < 9 ? .illegalGeneration : kafkaCode
     }

@@ -7,7 +7,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// A commit that the client has sent before is to be seen, also when it did not wait for the answer.
+    /// Waits for the connection's earlier requests, so that the client sees a commit that it has sent but not awaited.
     func offsetFetch(_ request: KafkaProtocol.OffsetFetchRequest, _ context: RequestContext) {
         context.connection.whenInTurn(context.slot) { [self] in fetchOffsets(request, context) }
     }
@@ -39,9 +39,9 @@ extension BrokerShard {
         }
     }
 
-    /// Takes out the topics that the client may not see.
+    /// Removes the topics that the client may not describe from the request.
     ///
-    /// - Returns: The answer to them.
+    /// - Returns: The response entries for those topics.
     private func takeRefusedTopics(
         from request: inout KafkaProtocol.OffsetFetchRequest, _ context: RequestContext
     ) -> OffsetFetchResponse {
@@ -81,7 +81,7 @@ extension BrokerShard {
                     guard version >= 10 else {
                         return wanted(topic.partitionIndexes, of: topic.name, image.topic(named: topic.name)?.id)
                     }
-                    // A topic id that is not known has no name that a commit could be found under.
+                    // Offsets are stored by topic name, so an unknown topic id cannot be looked up.
                     guard let name = image.topic(topic.topicID)?.name else { return [] }
                     return wanted(topic.partitionIndexes, of: name, topic.topicID)
                 }.uniqued(on: \.partition)
@@ -91,7 +91,8 @@ extension BrokerShard {
         }
     }
 
-    /// - Parameter id: Of the topic that has the name now, if one has: what was committed for an earlier one is not shown.
+    /// - Parameter id: The id of the topic that has this name now, if any. Offsets committed for an earlier topic of
+    ///   that name are not returned.
     private func wanted(
         _ indexes: [Int32], of topic: String, _ id: TopicID?
     ) -> [Groups.OffsetFetchRequest.Partition] {
@@ -110,7 +111,7 @@ extension BrokerShard {
         if context.version >= 2 {
             response.errorCode = code
         } else if group.refusal != nil {
-            // A refusal has no place but the partitions; without them it would say that nothing was committed.
+            // These versions report errors per partition only. An empty list would mean "nothing committed".
             found = (asked.partitions ?? []).map { .init(partition: $0.partition, committed: nil) }
         }
         response.topics = byTopic(found, context).map { name, partitions in
@@ -159,7 +160,7 @@ extension BrokerShard {
         return response
     }
 
-    /// Says of each topic id that names no topic that it does not.
+    /// Adds an UNKNOWN_TOPIC_ID entry for each requested topic id that does not exist.
     private func addUnknownTopics(
         of request: KafkaProtocol.OffsetFetchRequest, to response: inout OffsetFetchResponse
     ) {
@@ -179,7 +180,7 @@ extension BrokerShard {
         }
     }
 
-    /// Whether another topic has the name now, as after a deletion while nobody coordinated the group.
+    /// Whether the offset belongs to an earlier topic of this name, deleted while the group had no coordinator.
     private func isOutdated(_ partition: FetchedOffsets.Partition) -> Bool {
         guard let id = partition.committed?.topicID, id != .zero,
             let topic = image.topic(named: partition.partition.topic)
@@ -187,8 +188,8 @@ extension BrokerShard {
         return topic.id != id
     }
 
-    /// Runs of partitions of one topic, in the order given. A client that asks for all is not told of what is outdated, nor of
-    /// topics that it may not see.
+    /// Groups consecutive partitions by topic, keeping their order. It leaves out outdated offsets and the topics that
+    /// the client may not describe.
     private func byTopic(
         _ partitions: [FetchedOffsets.Partition], _ context: RequestContext
     ) -> [(String, [FetchedOffsets.Partition])] {

@@ -7,7 +7,7 @@ internal import Metadata
 internal import Primitives
 internal import Transactions
 
-/// What a client looks for the coordinator of; 2 stands for share groups, which are not served.
+/// The key type of the request. Type 2, share groups, is not supported.
 private enum CoordinatorKind: Int8 {
     case group = 0
     case transaction = 1

@@ -15,7 +15,7 @@ extension BrokerShard {
             sessionTimeoutMilliseconds: request.sessionTimeoutMs,
             rebalanceTimeoutMilliseconds: context.version >= 1 ? request.rebalanceTimeoutMs : request.sessionTimeoutMs,
             protocolType: request.protocolType,
-            // The frame would otherwise live as long as the member.
+            // Copy the metadata, or the member would keep the whole request frame in memory.
             protocols: request.protocols.map {
                 MemberProtocol(name: $0.name, metadata: SharedBytes($0.metadata.array))
             },

@@ -6,7 +6,7 @@ internal import Primitives
 
 extension BrokerShard {
     func syncGroup(_ request: SyncGroupRequest, _ context: RequestContext) {
-        // Version 5 must say which protocol it believes in, so that a mix-up shows (KIP-559).
+        // From version 5 on, the member must name its protocol, so that a mismatch is detected (KIP-559).
         if context.version >= 5, request.protocolType == nil || request.protocolName == nil {
             return answerSync(.failure(.inconsistentProtocol), context)
         }

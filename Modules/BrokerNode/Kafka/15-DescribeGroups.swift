@@ -47,7 +47,7 @@ extension DescribeGroupsResponse.DescribedGroup {
             member.memberAssignment = $0.assignment
             return member
         }
-        // Before version 6 a group that is not there is a dead one.
+        // Before version 6, an unknown group is reported as dead, without an error.
         let refusal = group.refusal == .groupNotFound && version < 6 ? nil : group.refusal
         errorCode = (refusal?.kafkaCode ?? .none).rawValue
         if version >= 6, refusal != nil { errorMessage = "no such group" }

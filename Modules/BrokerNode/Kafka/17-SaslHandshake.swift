@@ -5,7 +5,7 @@ internal import KafkaProtocol
 internal import Transport
 
 extension BrokerShard {
-    /// The client chooses how it proves who it is.
+    /// Starts a SASL exchange with the mechanism that the client chose.
     func saslHandshake(_ request: SaslHandshakeRequest, _ context: RequestContext) {
         var response = SaslHandshakeResponse()
         let connection = context.connection

@@ -37,7 +37,7 @@ extension BrokerShard {
         respond(response, to: context)
     }
 
-    /// A client that asks in a version we do not know gets version 0 with what we do know (KIP-511).
+    /// Answers an unsupported version of ApiVersions in version 0, with the supported versions (KIP-511).
     func apiVersionsUnsupported(_ header: RequestHeader, on connection: KafkaConnection, slot: UInt64) {
         let context = RequestContext(
             connection: connection, slot: slot, api: .apiVersions, version: 0, correlationID: header.correlationID,

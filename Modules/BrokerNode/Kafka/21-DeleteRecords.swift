@@ -35,7 +35,7 @@ extension BrokerShard {
         }
     }
 
-    /// Trims partitions, each shard one a turn of its loop: every one waits for the disk, and so would all whom the shard serves.
+    /// Trims partitions. Each shard trims one per turn of its loop, because a trim blocks the shard on the disk.
     private func trim(
         _ items: [(id: PartitionID?, item: Int64)], then continuation: @escaping ([Result<Offset, ErrorCode>]) -> Void
     ) {
@@ -62,16 +62,16 @@ extension BrokerShard {
         }
     }
 
-    /// Makes `offset`, or the high watermark when it is −1, the first readable offset of a partition.
+    /// Makes `offset`, or the high watermark if it is −1, the first readable offset of a partition.
     ///
-    /// - Returns: the log start offset after it.
+    /// - Returns: The new log start offset.
     func trim(_ partition: Partition, below offset: Int64) -> Result<Offset, ErrorCode> {
         let target: Offset
         switch trimTarget(in: partition, below: offset) {
         case .success(let offset): target = offset
         case .failure(let code): return .failure(code)
         }
-        // Only a start that moves is worth a checkpoint, which waits for the disk.
+        // Skip the checkpoint, which waits for the disk, if the log start does not move.
         guard target > partition.log.logStartOffset else { return .success(partition.log.logStartOffset) }
         do throws(LogFault) {
             try partition.withLog { log throws(LogFault) in
@@ -96,7 +96,7 @@ extension BrokerShard {
 }
 
 extension DeleteRecordsRequest {
-    /// Where each partition is to begin. Of one that is named more than once the furthest offset counts; −1 is the end.
+    /// The new log start of each partition, where −1 means the end. If a partition is repeated, the highest counts.
     fileprivate var furthestOffsets: OrderedDictionary<String, OrderedDictionary<Int32, Int64>> {
         var found: OrderedDictionary<String, OrderedDictionary<Int32, Int64>> = [:]
         for topic in topics {

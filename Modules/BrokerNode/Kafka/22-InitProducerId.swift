@@ -15,7 +15,7 @@ extension InitProducerIdRequest: GuardedRequest {
 }
 
 extension BrokerShard {
-    /// Names an idempotent producer (KIP-98), or begins a transactional one at its coordinator.
+    /// Gives an idempotent producer an id (KIP-98), or initializes a transactional one at its coordinator.
     func initProducerID(_ request: InitProducerIdRequest, _ context: RequestContext) {
         guard let transactionalID = request.transactionalID else {
             return nextProducerID { [self] result in
@@ -25,7 +25,7 @@ extension BrokerShard {
                 }
             }
         }
-        // The producer says who it was, or nothing at all (KIP-360).
+        // The producer sends both its previous id and its epoch, or neither (KIP-360).
         let expected = ProducerIdentity(ProducerID(request.producerID), ProducerEpoch(request.producerEpoch))
         let hasNone = expected.producerID == .none && expected.producerEpoch == .none
         guard hasNone || (expected.producerID > .none && expected.producerEpoch > .none) else {
@@ -55,16 +55,16 @@ extension BrokerShard {
         respond(response, to: context)
     }
 
-    /// Fetches a block of producer ids before anybody asks, so that producers can begin while no controller is active.
+    /// Fetches a block of producer ids in advance, so that producers can start while no controller is active.
     func prepareProducerIDs() {
         guard producerIDs.isEmpty, producerIDWaiters.isEmpty else { return }
         nextProducerID { [self] result in
-            // It goes back: nobody has seen it.
+            // Put the id back, since no client has seen it.
             if case .success(let id) = result { producerIDs = id.rawValue..<producerIDs.upperBound }
         }
     }
 
-    /// A producer id that nobody else has, from this shard's block or a new one.
+    /// Allocates a unique producer id from this shard's block, and fetches a new block when that is used up.
     func nextProducerID(_ reply: @escaping (Result<ProducerID, ProducerIDRefusal>) -> Void) {
         if let id = producerIDs.popFirst() { return reply(.success(ProducerID(id))) }
         producerIDWaiters.append(reply)

@@ -10,7 +10,7 @@ private struct EpochQuestion: Sendable {
 }
 
 extension BrokerShard {
-    /// Where a leader epoch ends in our log, so that a client finds out whether its position was truncated (KIP-320).
+    /// Reports where a leader epoch ends in the log, so that a client can detect a truncation (KIP-320).
     func offsetForLeaderEpoch(_ request: OffsetForLeaderEpochRequest, _ context: RequestContext) {
         let items = request.topics.flatMap { topic in
             topic.partitions.map {
@@ -50,9 +50,9 @@ extension BrokerShard {
     private func epochEnd(_ question: EpochQuestion, in partition: Partition) -> Result<EpochEnd?, ErrorCode> {
         if let failure = checkEpoch(question.current, of: partition) { return .failure(failure.kafkaCode) }
         guard question.asked != .none, question.asked <= partition.leaderEpoch else { return .success(nil) }
-        // An epoch after that of the last record ends where the log ends, whether it is being written or was over before
-        // anything was. Without an answer, or with the high watermark, which lags after an election, a consumer would believe
-        // that records are gone.
+        // An epoch later than the last record's ends at the log end, whether it is current or ended without any writes.
+        // With no answer, or with the high watermark, which lags after an election, a consumer would conclude that
+        // records were lost.
         return .success(
             partition.log.endOffset(of: question.asked)
                 ?? EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset))

@@ -41,7 +41,7 @@ extension BrokerShard {
     }
 
     private func addPartitionsOfClient(_ request: AddPartitionsToTxnRequest, _ context: RequestContext) {
-        // All or none, also where the client may not write to some.
+        // If the client may not write to some of the partitions, none is added.
         guard context.refused == nil else {
             return respond(request.refusal(.operationNotAttempted, version: context.version), to: context)
         }
@@ -68,7 +68,7 @@ extension BrokerShard {
         }
     }
 
-    /// Adds all partitions or none: where one does not exist the others are not attempted.
+    /// Adds all partitions or none. If one does not exist, the others are not attempted.
     private func add(
         _ asked: AskedPartitions, to id: TransactionalID, _ producer: ProducerIdentity, onlyVerifies: Bool,
         then reply: @escaping ([ErrorCode]) -> Void

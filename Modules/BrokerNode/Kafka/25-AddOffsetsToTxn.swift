@@ -7,7 +7,7 @@ internal import Primitives
 internal import Transactions
 
 extension BrokerShard {
-    /// A transaction will commit offsets of a group: the group's partition of `__consumer_offsets` becomes part of it.
+    /// Adds the group's partition of `__consumer_offsets` to a transaction that is going to commit offsets.
     func addOffsetsToTransaction(_ request: AddOffsetsToTxnRequest, _ context: RequestContext) {
         guard image.topic(named: OffsetsTopic.name) == nil else { return addOffsets(request, context) }
         command(EnsureInternalTopic(.consumerOffsets)) { [self] result in

@@ -5,7 +5,7 @@ internal import Primitives
 internal import Transactions
 
 extension BrokerShard {
-    /// Commits or aborts; from version 5 on the answer says under which epoch the producer goes on (KIP-890).
+    /// Commits or aborts a transaction. From version 5 on, the response has the producer's next epoch (KIP-890).
     func endTransaction(_ request: EndTxnRequest, _ context: RequestContext) {
         let id = TransactionalID(request.transactionalID)
         let content = EndRequest(

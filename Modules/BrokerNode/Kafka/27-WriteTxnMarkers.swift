@@ -5,7 +5,8 @@ internal import Primitives
 internal import StorageEngine
 
 extension BrokerShard {
-    /// Ends transactions in partitions that this broker leads: for administrators, since our own coordinators use our RPC.
+    /// Writes markers to partitions that this broker leads. Only admin tools send this: coordinators use the framed
+    /// RPC.
     func writeTxnMarkers(_ request: WriteTxnMarkersRequest, _ context: RequestContext) {
         let items = request.markers.flatMap { marker in
             marker.topics.flatMap { topic in

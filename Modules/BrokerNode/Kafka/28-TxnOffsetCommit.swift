@@ -6,8 +6,8 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Takes the offsets that a transaction commits for a group; they count when the transaction is committed (KIP-98,
-    /// KIP-447).
+    /// Stores the offsets that a transaction commits for a group. They take effect when the transaction commits
+    /// (KIP-98, KIP-447).
     func txnOffsetCommit(_ request: TxnOffsetCommitRequest, _ context: RequestContext) {
         let known = request.topics.flatMap { topic -> [Groups.OffsetCommitRequest.Partition] in
             guard let found = image.topic(named: topic.name) else { return [] }
@@ -89,7 +89,7 @@ extension BrokerShard {
 }
 
 extension ErrorCode {
-    /// What TxnOffsetCommit of a version says for a coordinator's answer.
+    /// Translates a coordinator's error into a code that this version of TxnOffsetCommit knows.
     fileprivate func inOffsetCommit(version: Int16) -> ErrorCode {
         switch self {
         case .networkException: .coordinatorNotAvailable

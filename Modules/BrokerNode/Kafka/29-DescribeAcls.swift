@@ -5,10 +5,10 @@ internal import KafkaProtocol
 internal import Metadata
 
 extension BrokerShard {
-    /// Patterns that are listed in one turn of the loop: other clients of the shard do not wait for a long list.
+    /// The most patterns listed in one turn of the loop, so that a long list does not hold up other clients.
     private static let patternsPerTurn = 1_000
 
-    /// Rules are told where nothing enforces them, too: a cluster gets them before it is made secure.
+    /// Lists access rules even if they are not enforced, since operators set them up before they enable security.
     func describeAcls(_ request: DescribeAclsRequest, _ context: RequestContext) {
         var response = DescribeAclsResponse()
         response.errorMessage = nil
@@ -34,7 +34,7 @@ extension BrokerShard {
         }
     }
 
-    /// - Parameter entries: Sorted, so that those of one pattern are neighbours.
+    /// - Parameter entries: Sorted, so that the entries of one pattern are adjacent.
     private static func grouped(_ entries: [AccessControlEntry]) -> [DescribeAclsResponse.DescribeAclsResource] {
         var resources: [DescribeAclsResponse.DescribeAclsResource] = []
         var last: ResourcePattern?

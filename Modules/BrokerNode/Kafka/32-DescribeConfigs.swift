@@ -36,10 +36,10 @@ extension BrokerShard {
             return configs.topicEntries(of: target.name)
         case .broker where target.name.isEmpty: return configs.brokerDefaultEntries()
         case .broker, .brokerLogger:
-            // One way to write each, so that a broker is described once.
+            // Accept only the canonical spelling of an id, so that a request cannot list one broker many times.
             guard let id = Int32(target.name), String(id) == target.name else { throw .invalidBrokerID(target.name) }
             guard NodeID(id) == node.id else { throw .otherBroker(NodeID(id)) }
-            // No logger has a level of its own: Kafka's tools show an empty list.
+            // Loggers have no individual levels, so Kafka's tools show an empty list.
             return target.kind == .broker ? configs.brokerEntries() : []
         case .clientMetrics: return configs.clientMetricsEntries(of: target.name)
         case .group, .unknown: throw .unsupportedResource(target.kind)

@@ -31,7 +31,7 @@ extension BrokerShard {
     }
 }
 
-/// What both ways to alter settings answer for one resource.
+/// The result for one resource, shared by AlterConfigs and IncrementalAlterConfigs.
 struct AlterConfigAnswer {
     let code: ErrorCode
     let message: String?

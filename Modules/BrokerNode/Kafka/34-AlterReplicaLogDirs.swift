@@ -5,7 +5,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Moves replicas between folders of this broker, which has one: to where it is already, or nowhere.
+    /// A broker has only one data folder, so a move to that folder succeeds without effect and any other fails.
     func alterReplicaLogDirs(_ request: AlterReplicaLogDirsRequest, _ context: RequestContext) {
         var response = AlterReplicaLogDirsResponse()
         response.results = request.dirs.flatMap { folder in

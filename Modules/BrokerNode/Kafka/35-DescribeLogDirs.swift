@@ -5,7 +5,7 @@ internal import KafkaProtocol
 internal import Primitives
 internal import StorageEngine
 
-/// Sizes of the partitions of one shard.
+/// The size of one partition's log.
 struct PartitionSize: Sendable {
     let topic: String
     let index: PartitionIndex
@@ -45,7 +45,7 @@ extension BrokerShard {
         }
     }
 
-    /// Of the volume that the data folder is on; −1 where nobody knows.
+    /// The size of the volume that holds the data folder, or −1 if it is unknown.
     private func volumeByteCount() -> Int64 {
         var volume = statvfs()
         guard unsafe statvfs(node.dataDirectory, &volume) == 0 else { return -1 }

@@ -4,7 +4,7 @@ internal import KafkaProtocol
 internal import Primitives
 
 extension BrokerShard {
-    /// The client proves who it is, in as many requests as its mechanism takes.
+    /// Handles one step of the SASL exchange. The mechanism decides how many steps there are.
     func saslAuthenticate(_ request: SaslAuthenticateRequest, _ context: RequestContext) {
         let connection = context.connection
         var response = SaslAuthenticateResponse()
@@ -21,7 +21,7 @@ extension BrokerShard {
                     response.sessionLifetimeMs = max(1, expiresAt.milliseconds(since: now))
                 }
             } else {
-                // The same whatever was wrong: the log and the audit know more.
+                // The client gets the same message for every cause. The details go to the log and the audit.
                 response.errorCode = ErrorCode.saslAuthenticationFailed.rawValue
                 response.errorMessage = "Authentication failed: the name, the password or the token is not valid"
             }
@@ -29,7 +29,7 @@ extension BrokerShard {
         }
     }
 
-    /// The same for a client of version 0 of SaslHandshake, whose frames have no headers.
+    /// Handles one step for a client that used version 0 of SaslHandshake, whose SASL frames have no headers.
     func saslAuthenticate(bare message: SharedBytes, on connection: KafkaConnection, slot: UInt64) {
         authenticate(message.array, on: connection) { answer in
             guard let answer else { return connection.reject(.loginFailed) }

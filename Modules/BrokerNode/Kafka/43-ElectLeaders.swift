@@ -5,7 +5,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Elects leaders by order (KIP-460).
+    /// Runs the leader elections that an operator requests (KIP-460).
     func electLeaders(_ request: ElectLeadersRequest, _ context: RequestContext) {
         // Version 0 knows preferred leaders only.
         let kind: ElectLeaders.Kind
@@ -33,7 +33,7 @@ extension BrokerShard {
         respond(response, to: context)
     }
 
-    /// Topics in the order in which they come first.
+    /// Groups the results by topic, in order of first appearance.
     private static func response(to elections: [LeaderElection]) -> ElectLeadersResponse {
         var response = ElectLeadersResponse()
         var places: [String: Int] = [:]

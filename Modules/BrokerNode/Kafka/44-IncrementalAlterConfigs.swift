@@ -44,7 +44,7 @@ extension BrokerShard {
 }
 
 extension AlterConfigs.Operation {
-    /// - Precondition: 0 to 3.
+    /// - Precondition: `kafkaOperation` is between 0 and 3.
     fileprivate init(kafkaOperation: Int8) {
         switch kafkaOperation {
         case 0: self = .set

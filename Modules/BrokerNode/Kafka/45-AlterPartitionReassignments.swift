@@ -6,7 +6,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Begins moves of partitions, or takes them back (KIP-455).
+    /// Starts or cancels partition moves (KIP-455).
     func alterPartitionReassignments(_ request: AlterPartitionReassignmentsRequest, _ context: RequestContext) {
         let reassignments = request.topics.flatMap { topic in
             topic.partitions.map { partition in
@@ -30,7 +30,7 @@ extension BrokerShard {
         }
     }
 
-    /// Outcomes are in the order of the partitions of all topics.
+    /// Groups `outcomes` by topic. They are in the order in which the request lists its partitions.
     private static func responses(
         to request: AlterPartitionReassignmentsRequest, _ outcomes: AlterPartitionReassignments.Outcome
     ) -> [AlterPartitionReassignmentsResponse.ReassignableTopicResponse] {

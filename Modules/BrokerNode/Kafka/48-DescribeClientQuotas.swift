@@ -5,7 +5,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Shows what quotas are set (KIP-546), not which of them apply to whom.
+    /// Lists the quotas as they are configured (KIP-546). It does not work out which one applies to a client.
     func describeClientQuotas(_ request: DescribeClientQuotasRequest, _ context: RequestContext) {
         var response = DescribeClientQuotasResponse()
         response.errorMessage = nil
@@ -45,9 +45,9 @@ enum QuotaEntityType: String, CaseIterable {
 enum QuotaFilterRefusal: Error, Equatable {
     case unknownType(String)
     case duplicateType(QuotaEntityType)
-    /// An address has nothing to do with users and client ids.
+    /// The filter combines an address with a user or a client id.
     case mixedTypes
-    /// 0 exact, 1 default, 2 any.
+    /// The match type is not 0 (exact), 1 (default) or 2 (any).
     case invalidMatch(Int8)
     case missingName(QuotaEntityType)
 }
@@ -89,7 +89,7 @@ extension QuotaFilter.Condition {
 }
 
 extension QuotaEntity {
-    /// The parts that are there, as Kafka writes them: a type, and nil for the default's name.
+    /// The entity's parts in Kafka's form: a type and a name, where a nil name means the default.
     var kafkaParts: [(type: QuotaEntityType, name: String?)] {
         zip(QuotaEntityType.allCases, [user, clientID, address]).compactMap { type, part in
             switch part {
@@ -100,7 +100,7 @@ extension QuotaEntity {
         }
     }
 
-    /// - Throws: for a type that is not known or comes twice.
+    /// - Throws: If a type is unknown or appears twice.
     init(kafkaParts parts: [(type: String, name: String?)]) throws(QuotaFilterRefusal) {
         self.init()
         for (text, name) in parts {

@@ -9,7 +9,7 @@ extension BrokerShard {
         var response = DescribeUserScramCredentialsResponse()
         response.errorMessage = nil
         let asked = request.users.map { $0.map(\.name) } ?? []
-        // No list and an empty one mean everybody.
+        // A null or empty list means all users.
         let names = asked.isEmpty ? image.security.users() : asked
         let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
         response.results = names.uniqued(on: \.self).map { name in

@@ -7,7 +7,7 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// The answer has one line for each user, as in Kafka: of several changes the first refusal, if any.
+    /// As in Kafka, the response has one result per user: the first error among that user's changes, if any.
     func alterUserScramCredentials(_ request: AlterUserScramCredentialsRequest, _ context: RequestContext) {
         let deletions = request.deletions.map { ($0.name, Self.change($0)) }
         let upsertions = request.upsertions.map { ($0.name, Self.change($0)) }

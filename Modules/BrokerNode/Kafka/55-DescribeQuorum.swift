@@ -6,10 +6,10 @@ internal import Primitives
 internal import WireProtocol
 
 extension BrokerShard {
-    /// The log that clients ask about: the name is Kafka's, and there is one partition.
+    /// Kafka's name for the metadata log, which has a single partition.
     private static let metadataTopic = "__cluster_metadata"
 
-    /// Tells how the controllers stand (KIP-595, KIP-836, KIP-853).
+    /// Describes the state of the controller quorum (KIP-595, KIP-836, KIP-853).
     func describeQuorum(_ request: DescribeQuorumRequest, _ context: RequestContext) {
         quorumInfo { [self] result in
             switch result {

@@ -17,7 +17,7 @@ extension BrokerShard {
             updates.append(
                 FeatureUpdate(name: update.feature, level: max(0, update.maxVersionLevel), direction: direction))
         }
-        // The command takes each update for itself: a rehearsal decides about all.
+        // The command applies each update separately, so validate first to apply all or none.
         command(UpdateFeatures(updates, validateOnly: true)) { [self] validated in
             let validateOnly = context.version >= 1 && request.validateOnly
             guard case .success(let outcomes) = validated, !validateOnly, outcomes.allSatisfy({ !$0.isRefused })
@@ -26,7 +26,7 @@ extension BrokerShard {
         }
     }
 
-    /// Version 0 says whether to allow going down, later ones which way to go.
+    /// Version 0 has a flag that allows a downgrade. Later versions have an upgrade type.
     private static func direction(
         of update: UpdateFeaturesRequest.FeatureUpdateKey, _ context: RequestContext
     ) -> FeatureUpdate.Direction? {
@@ -46,7 +46,7 @@ extension BrokerShard {
         switch result {
         case .failure(let refusal): respond(request, context, refusal.kafkaCode, refusal.description, outcomes: [])
         case .success(let outcomes):
-            // Version 2 has no results of single features: the first refusal speaks for all.
+            // Version 2 has no per-feature results, so the first refusal becomes the overall error.
             let refusal = context.version >= 2 ? outcomes.lazy.compactMap { $0.refusal }.first : nil
             respond(request, context, refusal?.kafkaCode ?? .none, refusal?.message, outcomes: outcomes)
         }

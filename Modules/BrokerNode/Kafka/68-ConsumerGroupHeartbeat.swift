@@ -3,8 +3,8 @@
 internal import KafkaProtocol
 
 extension BrokerShard {
-    /// Refuses the group protocol of KIP-848 in the words of a Kafka that has it switched off. Without the API librdkafka would
-    /// look for a coordinator for ever, and say nothing.
+    /// Refuses the group protocol of KIP-848 as Kafka does when it is disabled. If this API were missing, librdkafka
+    /// would silently look for a coordinator forever.
     func consumerGroupHeartbeat(_ request: ConsumerGroupHeartbeatRequest, _ context: RequestContext) {
         var response = ConsumerGroupHeartbeatResponse()
         response.errorCode = ErrorCode.unsupportedVersion.rawValue

@@ -14,7 +14,7 @@ extension BrokerShard {
         let isNew = request.clientInstanceID == .zero
         let id = isNew ? ClientInstanceID.random(using: &entropy) : ClientInstanceID(request.clientInstanceID)
         let subscription = clientSubscription(of: id, context)
-        // librdkafka tells its application's users of each new id: it gets one when there is something to push.
+        // librdkafka logs every new instance id, so it only gets one when there is something to push.
         if isNew, subscription.metrics.isEmpty, context.connection.isLibrdkafka {
             response.pushIntervalMs = subscription.intervalMilliseconds
             return respond(response, to: context)
@@ -28,7 +28,7 @@ extension BrokerShard {
             response.acceptedCompressionTypes = [Codec.zstd, .lz4, .gzip, .snappy].map { Int8($0.rawValue) }
             response.pushIntervalMs = subscription.intervalMilliseconds
             response.telemetryMaxBytes = Int32(clamping: limits.telemetryByteCountMax)
-            // No metric has a name as long as what is left out.
+            // Leaving out overlong names is harmless, because no metric could match them.
             response.requestedMetrics = subscription.metrics.compactMap(\.fittingKafkaString)
         } catch {
             response.errorCode = error.kafkaCode.rawValue
@@ -36,7 +36,7 @@ extension BrokerShard {
         respond(response, to: context)
     }
 
-    /// What the subscriptions come to for one client.
+    /// The combination of all subscriptions that match one client.
     func clientSubscription(of id: ClientInstanceID, _ context: RequestContext) -> ClientSubscription {
         let connection = context.connection
         let matching = clientSubscriptions.filter { subscription in
@@ -56,7 +56,7 @@ extension BrokerShard {
 }
 
 extension KafkaConnection {
-    /// The library itself, or one of Confluent's clients around it.
+    /// Whether the client is librdkafka or one of Confluent's clients built on it.
     fileprivate var isLibrdkafka: Bool {
         software.name.contains("rdkafka") || software.name.hasPrefix("confluent-kafka")
     }

@@ -6,7 +6,7 @@ internal import RecordBatch
 internal import Telemetry
 
 extension BrokerShard {
-    /// Takes what a client measured (KIP-714).
+    /// Records the metrics that a client pushes (KIP-714).
     func pushTelemetry(_ request: PushTelemetryRequest, _ context: RequestContext) {
         var response = PushTelemetryResponse()
         response.errorCode = acceptPush(request, context).rawValue

@@ -5,8 +5,8 @@ internal import Metadata
 internal import Primitives
 
 extension BrokerShard {
-    /// Names of resources that have settings of their own, or can have (KIP-1142); version 0 knows subscriptions to
-    /// metrics of clients only.
+    /// Lists the resources that can have their own settings (KIP-1142). Version 0 lists only client metrics
+    /// subscriptions.
     func listConfigResources(_ request: ListConfigResourcesRequest, _ context: RequestContext) {
         var response = ListConfigResourcesResponse()
         let wanted: [ListedResource]

@@ -6,8 +6,8 @@ internal import Primitives
 internal import WireProtocol
 
 extension BrokerShard {
-    /// Gives a controller a vote (KIP-853). Answered when the new voters are committed, whatever version 1 asks for: a change
-    /// that is only written may still be lost.
+    /// Adds a controller to the voters (KIP-853). The response always waits for the commit, even if a version 1 request
+    /// asks it not to, because an uncommitted change can still be lost.
     func addRaftVoter(_ request: AddRaftVoterRequest, _ context: RequestContext) {
         guard let listener = request.listeners.first else {
             return respond(AddRaftVoterResponse(refusing: .invalidRequest, "the voter has no listener"), to: context)
@@ -29,7 +29,7 @@ extension BrokerShard {
         }
     }
 
-    /// Null stands for whichever cluster it is.
+    /// Whether `id` names this cluster. Nil matches any cluster.
     func isOwnCluster(_ id: String?) -> Bool { id.map { $0 == node.clusterID } ?? true }
     var wrongCluster: String { "this is cluster \(node.clusterID)" }
 }

@@ -6,7 +6,7 @@ internal import Primitives
 internal import WireProtocol
 
 extension BrokerShard {
-    /// Takes the vote of a controller (KIP-853).
+    /// Removes a controller from the voters (KIP-853).
     func removeRaftVoter(_ request: RemoveRaftVoterRequest, _ context: RequestContext) {
         guard isOwnCluster(request.clusterID) else {
             return respond(RemoveRaftVoterResponse(refusing: .inconsistentClusterID, wrongCluster), to: context)

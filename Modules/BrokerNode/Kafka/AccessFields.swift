@@ -24,7 +24,7 @@ extension DeleteAclsResponse.DeleteAclsMatchingAcl: AccessFields {
     }
 }
 
-/// A number or name in a rule or filter that means nothing here.
+/// An invalid value in an access rule or filter.
 struct InvalidAccessField: Error {
     let code: ErrorCode
     let message: String
@@ -77,7 +77,7 @@ extension Principal {
     }
 }
 
-/// The fields of a filter, as two requests carry them.
+/// The fields of a filter, as DescribeAcls and DeleteAcls carry them.
 protocol AccessFilterFields {
     var resourceTypeFilter: Int8 { get }
     var resourceNameFilter: String? { get }
@@ -92,7 +92,7 @@ extension DescribeAclsRequest: AccessFilterFields {}
 extension DeleteAclsRequest.DeleteAclsFilter: AccessFilterFields {}
 
 extension AccessFilter {
-    /// Of every kind, operation and permission.
+    /// Kafka's number for "any" resource type, operation or permission.
     private static let any: Int8 = 1
 
     init(_ fields: some AccessFilterFields) throws(InvalidAccessField) {

@@ -36,22 +36,22 @@ extension EndpointEntry {
 extension MetadataResponse.MetadataResponseBroker: EndpointEntry {}
 
 extension BrokerShard {
-    /// Brokers for a client to go on with: those that live, or, when all of them are fenced, the one that answers. A client
-    /// that is told of nobody gives up every connection that it has, and librdkafka 2.16 makes no other one.
+    /// The brokers to list for a client: the live ones, or this broker if all are fenced. A client that gets an empty
+    /// list closes all its connections, and librdkafka 2.16 never opens another.
     func knownBrokers(to connection: KafkaConnection) -> [BrokerEndpoint] {
         let live = liveBrokers(reachedBy: connection)
         guard live.isEmpty else { return live }
         return liveBrokers(reachedBy: connection, includingFenced: true).filter { $0.id == node.id }
     }
 
-    /// Brokers that clients are told of, by id, at the addresses of the listener that `connection` came to.
+    /// The brokers to list for a client, by id, with their addresses for the listener that `connection` came in on.
     ///
-    /// This broker says what the client itself used to get here, the address that works, unless `advertised.listeners` or
-    /// its registration says better.
+    /// For itself, this broker gives the address that the client connected to, which is known to work, unless
+    /// `advertised.listeners` or its registration has another.
     func liveBrokers(reachedBy connection: KafkaConnection, includingFenced: Bool = false) -> [BrokerEndpoint] {
         let isRPC = connection.stream?.isRPC ?? false
         return image.brokers().filter { includingFenced || !$0.isFenced }.map { broker in
-            // A broker that has no listener of that name is told of at its first, as while listeners are added one broker at a time.
+            // Fall back to the first listener if the broker has none of that name, as during a rolling change.
             let listener = broker.listeners.first { $0.name == connection.listener?.name } ?? broker.listeners.first
             var host = listener?.host ?? ""
             var port = Int32(listener?.port ?? 0)
@@ -59,7 +59,7 @@ extension BrokerShard {
             let saysBetter = isRPC ? broker.rpc != nil : node.hasAdvertisedListeners
             if broker.id == node.id, !saysBetter, let stream = connection.stream {
                 (host, port) = (stream.localHost, Int32(stream.localPort))
-                // A single node registers no RPC address.
+                // A standalone node registers no RPC address.
                 if isRPC, let advertised = node.settings[.rpcAdvertisedHost] { host = advertised }
             }
             return BrokerEndpoint(id: broker.id, host: host, port: port, rack: broker.rack, isFenced: broker.isFenced)

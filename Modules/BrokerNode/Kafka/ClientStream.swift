@@ -3,21 +3,21 @@
 package import Primitives
 package import Transport
 
-/// What a Kafka connection needs of the byte stream below it: a socket, or a call of our own RPC.
+/// The byte stream under a Kafka connection: a socket, or a call of the framed RPC.
 package protocol ClientStream: AnyObject {
     var peerHost: String { get }
     var peerPort: Int { get }
-    /// Address and port at which the client reached us.
+    /// The address and port that the client connected to.
     var localHost: String { get }
     var localPort: Int { get }
-    /// Whether the client came over our own RPC, and is to be told of RPC endpoints.
+    /// Whether the client came over the framed RPC and therefore needs RPC endpoints in metadata.
     var isRPC: Bool { get }
     var pendingOutputByteCount: Int { get }
     func write(_ bytes: [UInt8])
     func write(_ bytes: SharedBytes)
     func writeFile(_ lease: DescriptorLease, position: Int64, count: Int)
     func pauseReading()
-    /// Counts bytes of requests that are kept until they are answered; a negative number gives them back.
+    /// Accounts for the bytes of unanswered requests. A negative count releases them.
     func hold(_ byteCount: Int)
     func resumeReading()
     /// Sends what was written, then closes.

@@ -4,11 +4,11 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 
-/// Who leads instead: told with a refusal, so that a client goes there without asking for metadata first (KIP-951).
+/// The current leaders to include with errors, so that a client can switch without a metadata request (KIP-951).
 struct CurrentLeaders {
     private var leaders: [NodeID] = []
 
-    /// The leader that a refusal with `code` names, and its epoch; nil where metadata knows no better one.
+    /// The leader and epoch to report with the error `code`, or nil if the metadata has no better leader.
     mutating func leader(
         of address: ResolvedPartition, refused code: ErrorCode, by shard: BrokerShard
     ) -> (id: NodeID, epoch: LeaderEpoch)? {
@@ -16,13 +16,13 @@ struct CurrentLeaders {
         guard let partition = address.id.flatMap({ shard.image.partition($0) }), partition.leader != .none else {
             return nil
         }
-        // This broker refuses what it has handed over already: metadata will say so soon.
+        // If the metadata still names this broker, it is stale and would only send the client back here.
         guard code == .fencedLeaderEpoch || partition.leader != shard.node.id else { return nil }
         if !leaders.contains(partition.leader) { leaders.append(partition.leader) }
         return (partition.leader, partition.leaderEpoch)
     }
 
-    /// Where the leaders named are reached.
+    /// The endpoints of the leaders reported so far.
     func endpoints(reachedBy connection: KafkaConnection, on shard: BrokerShard) -> [BrokerEndpoint] {
         leaders.isEmpty ? [] : shard.liveBrokers(reachedBy: connection).filter { leaders.contains($0.id) }
     }

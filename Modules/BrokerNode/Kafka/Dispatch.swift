@@ -10,17 +10,17 @@ enum RejectReason: String, CaseIterable, Sendable {
     case unsupportedVersion = "unsupported_version"
     case malformedRequest = "malformed_request"
     case answerTooLarge = "answer_too_large"
-    /// Something was asked before the client had proved who it is, or after the time in which that holds.
+    /// The client sent a request before it authenticated, or after its session expired.
     case notLoggedIn = "not_logged_in"
     case loginFailed = "login_failed"
-    /// So many logins wait to be checked that this one cannot.
+    /// The queue of logins waiting to be checked is full.
     case tooManyLogins = "too_many_logins"
-    /// What the client proved itself by does not count any more.
+    /// The credential that the client logged in with is no longer valid.
     case revoked
 }
 
 extension BrokerShard {
-    /// Works on one request frame; the answer goes to `slot` of the connection, now or later.
+    /// Handles one request frame. The response goes to `slot` of the connection, now or later.
     func serve(_ frame: SharedBytes, on connection: KafkaConnection, slot: UInt64) {
         var reader = ByteReader(frame)
         do {
@@ -49,8 +49,8 @@ extension BrokerShard {
         }
     }
 
-    /// Of a request other than Produce: its parts become objects of their own, of many times their size. Who has a group whose
-    /// assignments need more can have it.
+    /// The size limit for requests other than Produce, which take many times their size once decoded. An operator whose
+    /// group assignments need more can raise `myelin.connection.request.bytes.max`.
     private var otherRequestByteCountMax: Int { max(8 << 20, limits.connectionRequestByteCountMax / 2) }
 
     private func refuse(
@@ -65,7 +65,7 @@ extension BrokerShard {
 
     private func dispatch(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {
         switch context.api {
-        // These three ask the gate themselves: about each topic, whenever they look at it, and with an answer of their own.
+        // Produce, Fetch and Metadata check access themselves, each time they look at a topic.
         case .produce: produce(try decode(&reader, context), context)
         case .fetch: fetch(try decode(&reader, context), context)
         case .listOffsets: try pass(&reader, context, to: listOffsets)
@@ -127,7 +127,7 @@ extension BrokerShard {
         }
     }
 
-    /// Hands a request to its handler, without what the client may not do.
+    /// Decodes a request, removes the entries that the client is not authorized for, and calls the handler.
     private func pass<Request: GuardedRequest>(
         _ reader: inout ByteReader, _ context: RequestContext, to handle: (Request, RequestContext) -> Void
     ) throws(DecodeError) {

@@ -4,7 +4,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 
-// Codes and sentences of what changes the cluster itself: leaders, replicas, brokers, features.
+// Error codes and messages for changes to the cluster itself: leaders, replicas, brokers and features.
 
 extension ElectLeaderRefusal {
     var kafkaCode: ErrorCode {

@@ -11,7 +11,7 @@ internal import StorageEngine
 
 // The only place where refusals and faults become Kafka's error codes and the sentences that go with them.
 
-/// A code can stand for a failure where there is nothing more to say.
+/// An error code can serve as an error by itself when there are no further details.
 extension ErrorCode: Error {}
 
 extension ProduceFailure {
@@ -36,7 +36,7 @@ extension ProduceFailure {
         }
     }
 
-    /// For people; nil where the code says it all.
+    /// The error message, or nil if the code is enough.
     var message: String? {
         switch self {
         case .invalid(let refusal): refusal.message
@@ -56,11 +56,11 @@ extension ProduceFailure {
         }
     }
 
-    /// The records at fault, counted from 0 in their batch (KIP-467); none where the batch as a whole is.
+    /// The invalid records by their index in the batch (KIP-467). Empty if the whole batch is at fault.
     var recordErrors: [(index: Int, reason: String?)] {
         switch self {
         case .invalid(.malformedRecord(_, let index, _)): [(index, message)]
-        // Clients show the reason with the record. A few are enough: the answer is not to outgrow the request.
+        // Clients show the reason with the record. Only a few get one, to keep the response small.
         case .invalid(.refusedRecords(let indexes, _)): indexes.enumerated().map { ($1, $0 < 3 ? message : nil) }
         case .invalidRecords(let invalid): invalid.entries
         default: []
@@ -182,7 +182,7 @@ extension GroupRefusal {
     }
 }
 
-/// Why the controller carried nothing out.
+/// Why the controller did not carry out a command.
 typealias ControllerFailure = SubmitRefusal
 
 extension SubmitRefusal {

@@ -13,7 +13,7 @@ extension BrokerShard {
         return PartitionID(topic: topic.id, index: index)
     }
 
-    /// Puts a request to the coordinator of `group`, wherever it runs.
+    /// Submits a request to the coordinator of `group`, on whichever shard of this broker it runs.
     func askGroup(_ group: GroupID, _ request: GroupRequest, then reply: @escaping (GroupReply) -> Void) {
         guard let partition = coordinatorPartition(of: group) else { return reply(request.refused(.notCoordinator)) }
         ask(shard(of: partition), { $0.submit(request, to: partition.index, reply: $1) }, then: reply)

@@ -7,21 +7,21 @@ package import Primitives
 internal import Settings
 package import Transport
 
-/// One client's connection: requests are worked on as they come, answers leave in the order of the requests.
+/// One client's connection. Requests are processed as they arrive, and responses are sent in request order.
 package final class KafkaConnection: FrameHandler {
-    /// A request that came, and its answer when that waits for earlier ones.
+    /// An unanswered request, with its response if that is ready but waits for earlier ones.
     private struct Slot {
-        /// Of the request.
+        /// The size of the request.
         let byteCount: Int
         var answer: Answer?
     }
 
-    /// What goes out for one request.
+    /// The response to one request.
     enum Answer {
         /// Nothing: the client asked for none (acks=0).
         case none
         case bytes([UInt8])
-        /// Record bytes belong at the cuts.
+        /// An encoded response whose `records` are inserted at `cuts` when it is sent.
         case records([UInt8], cuts: [RecordsCut], records: [FetchedRecords])
 
         /// What the client receives, size prefix included.
@@ -33,7 +33,7 @@ package final class KafkaConnection: FrameHandler {
             }
         }
 
-        /// The same for a time of waiting: its bytes leave the memory that a shard puts answers together in, which is large.
+        /// A compact copy for queueing, which does not keep the shard's large encoding buffer alive.
         var waiting: Answer {
             switch self {
             case .none: self
@@ -48,26 +48,26 @@ package final class KafkaConnection: FrameHandler {
     private(set) var stream: (any ClientStream)?
     private var slots: Deque<Slot> = []
     private var firstSlot: UInt64 = 0
-    /// Of the requests of `slots`.
+    /// The total size of the requests in `slots`.
     private var unansweredByteCount = 0
-    /// What waits until those before it are answered, by slot.
+    /// Work that waits until all earlier requests are answered, by slot.
     private var inTurn: [UInt64: () -> Void] = [:]
     private var isTakingTurns = false
     private var isPaused = false
     private var isDraining = false
     private var mutedUntil: Instant?
     private var muteTimer: TimerID?
-    /// What came with the read that was under way when reading stopped, for when it goes on.
+    /// Frames that were already read when the connection was muted. They are processed when it is unmuted.
     private var heldBack: Deque<SharedBytes> = []
-    /// Of the client id that asked last, as of a generation of quotas.
+    /// The cached quotas of the most recent client id, valid for one quota generation.
     private var rates: (clientID: String, generation: UInt64, rates: ClientRates?)?
-    /// What the client says it is (KIP-511), for metrics and describe.
+    /// The client's software name and version (KIP-511), for metrics and listings.
     var software = (name: "", version: "")
 
-    /// Where the client came in; nil for one that comes through our RPC.
+    /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?
     var decisions = AccessDecisions()
-    /// Who asks, as far as that is proved.
+    /// The client's identity, as far as it has been authenticated.
     private(set) var client = ClientIdentity(host: "", listener: "")
     var login: Login
     private var loginTimer: TimerID?
@@ -78,7 +78,7 @@ package final class KafkaConnection: FrameHandler {
         login = Login(isNeeded: listener?.securityProtocol.demandsLogin ?? false)
     }
 
-    /// Requests of one connection that may be unanswered at once; reading stops above and starts again at half.
+    /// The most unanswered requests on a connection. Reading stops at this number and resumes at half of it.
     static let unansweredCountMax = 256
 
     var isOpen: Bool { stream != nil }
@@ -106,7 +106,7 @@ package final class KafkaConnection: FrameHandler {
         }
     }
 
-    /// - Parameter client: Who asks, where that is proved already.
+    /// - Parameter client: The client's identity, if it is already authenticated.
     package func opened(on stream: any ClientStream, by client: ClientIdentity? = nil) {
         self.stream = stream
         self.client = client ?? ClientIdentity(host: stream.peerHost, listener: listener?.name ?? "")
@@ -133,7 +133,7 @@ package final class KafkaConnection: FrameHandler {
     package func receivedAll() {}
 
     package func writabilityChanged(_ isWritable: Bool) {
-        // A client that does not take its answers gets no more work done.
+        // Stop reading requests from a client that does not read its responses.
         if isWritable { resumeIfPossible() } else { pause() }
     }
 
@@ -174,11 +174,11 @@ package final class KafkaConnection: FrameHandler {
         stream?.resumeReading()
     }
 
-    // MARK: Who asks
+    // MARK: Authentication
 
-    /// The client has proved who it is.
+    /// Records a successful login.
     ///
-    /// - Parameter milliseconds: How long that holds; nil: for ever.
+    /// - Parameter milliseconds: The lifetime of the session, or nil if it does not expire.
     func loggedIn(as principal: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
         login.succeed(until: milliseconds.map { shard.now.advanced(byMilliseconds: $0) })
         (client.principal, client.proof) = (principal, .sasl(mechanism))
@@ -190,9 +190,9 @@ package final class KafkaConnection: FrameHandler {
 
     // MARK: Quotas
 
-    /// The quotas of the client that asks now.
+    /// The quotas for this connection's user and `clientID`.
     ///
-    /// A connection has one client id as a rule, so it is looked up once for each change of quotas.
+    /// A connection normally keeps one client id, so the result is cached until quotas change.
     func rates(ofClient clientID: String?) -> ClientRates? {
         let clientID = clientID ?? ""
         if let rates, rates.generation == shard.quotaGeneration, rates.clientID == clientID { return rates.rates }
@@ -201,10 +201,10 @@ package final class KafkaConnection: FrameHandler {
         return found
     }
 
-    /// Longest silence after one answer: a year. What is owed beyond it stays owed.
+    /// The longest mute after one response: a year. Any throttle time beyond that is still owed.
     private static let muteNanosecondsMax: Int64 = 365 * 86_400 * 1_000_000_000
 
-    /// Reads nothing for a time; what was read already is answered.
+    /// Stops processing requests for a time. Those already in progress are answered.
     func mute(forNanoseconds nanoseconds: Int64) {
         guard stream != nil else { return }
         mute(until: Instant(nanoseconds: shard.now.nanoseconds + min(nanoseconds, Self.muteNanosecondsMax)))
@@ -219,7 +219,7 @@ package final class KafkaConnection: FrameHandler {
         pause()
     }
 
-    /// The quotas changed: waits as long as the new ones say.
+    /// Recomputes the mute after quotas have changed.
     func reviewMute() {
         let now = shard.now
         let wait = rates(ofClient: rates?.clientID)?.waitNanoseconds(at: now) ?? 0
@@ -235,20 +235,20 @@ package final class KafkaConnection: FrameHandler {
         muteTimer = nil
         shard.mutedConnections[ObjectIdentifier(self)] = nil
         guard stream != nil else { return heldBack = [] }
-        // The first of them may make the others wait again.
+        // Any of these requests may mute the connection again.
         while mutedUntil == nil, let frame = heldBack.popFirst() { received(frame) }
         resumeIfPossible()
     }
 
     // MARK: Answers
 
-    /// Runs `work` when every request before the one of `slot` is answered, for one that has to see what they changed. Its own
-    /// answer would have to wait for theirs anyway.
+    /// Runs `work` once all requests before `slot` are answered, for a request that must see their effects. Its
+    /// response would have to wait for theirs anyway.
     func whenInTurn(_ slot: UInt64, _ work: @escaping () -> Void) {
         if slot <= firstSlot { work() } else { inTurn[slot] = work }
     }
 
-    /// Takes the answer to the request of `slot` and sends all that are now in turn.
+    /// Stores the response for `slot`, and sends every response that no longer waits for an earlier one.
     func complete(_ slot: UInt64, _ answer: Answer) {
         guard let stream, slot >= firstSlot else { return }
         let place = Int(slot - firstSlot)
@@ -265,7 +265,7 @@ package final class KafkaConnection: FrameHandler {
         if isPaused, stream.pendingOutputByteCount < shard.limits.resumeOutputByteCount { resumeIfPossible() }
     }
 
-    /// Runs those whose turn it is, one after the other: each may answer at once, and thousands may wait.
+    /// Runs the work whose turn has come. It loops, because thousands of immediate answers would recurse too deeply.
     private func takeTurns() {
         guard !isTakingTurns else { return }
         isTakingTurns = true

@@ -4,7 +4,7 @@ internal import ControllerNode
 internal import KafkaProtocol
 internal import Primitives
 
-/// One request on its way: who asked, in which version, and where the answer goes.
+/// A request in progress: its client, its version, and where its response goes.
 struct RequestContext {
     let connection: KafkaConnection
     let slot: UInt64
@@ -13,13 +13,13 @@ struct RequestContext {
     let correlationID: Int32
     let clientID: String?
     let arrival: Instant
-    /// Of the frame, without its size prefix.
+    /// The size of the request frame, without its size prefix.
     let byteCount: Int
     /// The client's quotas; nil when it has none.
     let rates: ClientRates?
-    /// Of a request that the audit tells of.
+    /// Present if the request is audited.
     var act: AuditedAct?
-    /// What the client may not do, where the rest of the request is served.
+    /// The entries that the client is not authorized for, if the rest of the request is served.
     var refused: RefusedEntries?
 }
 
@@ -31,14 +31,14 @@ final class RefusedEntries {
 }
 
 extension BrokerShard {
-    /// What the size prefix of a frame can say.
+    /// The largest size that a frame's size prefix can express.
     private static let responseByteCountMax = Int(Int32.max)
-    /// Of the memory in which answers are put together, how much is kept for the next one.
+    /// The largest encoding buffer that is kept for the next response.
     private static let keptByteCountMax = 1 << 20
 
-    /// Encodes `response` and hands it to the connection, which sends it when its turn comes.
+    /// Encodes `response` and hands it to the connection, which sends it in request order.
     ///
-    /// - Parameter wait: How long the client must wait for what it used; its time is looked at here.
+    /// - Parameter wait: The client's throttle time under the quota `key`. The request time quota is checked here.
     func respond<Response: ProtocolResponse>(
         _ response: Response, to request: RequestContext, waitNanoseconds wait: Int64 = 0, for key: QuotaKey? = nil
     ) {
@@ -83,7 +83,7 @@ extension BrokerShard {
         audit(act, of: request) { [self] in finish(request, waiting, errorCode: code) }
     }
 
-    /// As `respond`, for a response whose records are sent from where they are.
+    /// Sends a fetch response without copying its records into the encoding buffer.
     func respond(_ response: FetchResponse, records: [FetchedRecords], to request: RequestContext) {
         guard let rates = request.rates else {
             return finish(request, layOut(response, records, request), errorCode: response.firstErrorCode)
@@ -110,12 +110,12 @@ extension BrokerShard {
         return .records(writer.bytes, cuts: cuts, records: records)
     }
 
-    /// Takes note that the client wants no answer, and of the error that it is not told.
+    /// Completes a request that gets no response. The error code only goes to the metrics.
     func respondNothing(to request: RequestContext, errorCode: Int16) {
         finish(request, .none, errorCode: errorCode)
     }
 
-    /// Ends the connection of a client whose answer no frame can hold.
+    /// Closes the connection of a client whose response is too large for a frame.
     private func endConnection(of request: RequestContext) {
         logger.error(
             "the answer to \(request.api) of client '\(request.clientID ?? "")' has \(writer.count) bytes: its connection is closed",
@@ -124,7 +124,7 @@ extension BrokerShard {
     }
 
     private func beginFrame(_ request: RequestContext) {
-        // After a long answer not every later one is to reserve as much.
+        // Drop the buffer after a large response, so that later ones do not reserve as much memory.
         if writer.count > Self.keptByteCountMax { writer = ByteWriter(capacity: 64 << 10) } else { writer.reset() }
         writer.writeInt32(0)
         ResponseHeader(correlationID: request.correlationID).encode(
@@ -144,18 +144,18 @@ extension BrokerShard {
     }
 }
 
-/// How long a client is not served, and which quota makes it wait.
+/// A client's throttle time, and the quota that causes it.
 struct Throttle {
     let key: QuotaKey
     let nanoseconds: Int64
 
-    /// - Parameter wait: For `key`; processor time can make it longer.
+    /// - Parameter wait: The throttle time under `key`. The request time quota applies instead if it is longer.
     init(_ rates: ClientRates, _ wait: Int64, for key: QuotaKey?, at now: Instant) {
         let requestWait = rates.request?.waitNanoseconds(at: now) ?? 0
         self.key = wait >= requestWait ? key ?? .requestPercentage : .requestPercentage
         nanoseconds = max(wait, requestWait)
     }
 
-    /// As clients are told, rounded up.
+    /// The throttle time that is reported to the client, rounded up.
     var milliseconds: Int32 { Int32(clamping: (nanoseconds - 1) / 1_000_000 + 1) }
 }

@@ -5,26 +5,26 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 
-/// A request that passes the gate before its handler sees it.
+/// A request that is authorized before its handler sees it.
 ///
-/// The generator writes `pass` from the line `needs` in the table of the API, unless that says `by hand`.
+/// The generator writes `pass` from the `needs` line in the API's table, unless that line says `by hand`.
 protocol GuardedRequest: ProtocolRequest {
-    /// Takes out what the client may not do.
+    /// Checks access, and removes the entries that the client is not authorized for.
     mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response>
 }
 
-/// What the gate makes of a request.
+/// The result of authorizing a request.
 enum Passage<Response> {
     case granted
     case refused(ErrorCode)
     /// - Parameters:
-    ///   - refused: Answers the entries that were taken out.
-    ///   - isOver: No entries are left.
+    ///   - refused: The response for the entries that were removed.
+    ///   - isOver: Whether no entries are left.
     case partly(refused: Response, isOver: Bool)
 }
 
 extension GuardedRequest {
-    /// Leaves those entries in a list for which `refusal` has no code.
+    /// Keeps the entries of `list` for which `refusal` returns nil.
     mutating func keep<Entry>(
         _ list: WritableKeyPath<Self, [Entry]>, _ version: Int16, refusal: (Entry) -> ErrorCode?
     ) -> Passage<Response> {
@@ -42,18 +42,18 @@ extension GuardedRequest {
     }
 }
 
-/// Says what the client of one request may not do, and tells the audit.
+/// Authorizes the operations of one request, and reports refusals to the audit.
 final class RequestGate {
     private let shard: BrokerShard
     private let request: RequestContext
-    /// What the client was refused, the beginning of a long list.
+    /// The refused resources, up to the number that an audit event holds.
     private var refused: [String] = []
-    /// What the client may not do is done all the same.
+    /// Whether refusals are only audited and not enforced.
     private var isRehearsal: Bool { shard.authorizer?.policy.isRehearsal ?? false }
 
     fileprivate init(_ shard: BrokerShard, _ request: RequestContext) { (self.shard, self.request) = (shard, request) }
 
-    /// nil: the client may do `operation` to a resource, or `other` to the cluster.
+    /// The error code, or nil if the client may do `operation` on the resource or `other` on the cluster.
     func refusal(
         _ operation: AccessOperation, _ kind: ResourceKind, _ name: String, orCluster other: AccessOperation? = nil
     ) -> ErrorCode? {
@@ -63,12 +63,12 @@ final class RequestGate {
         return isRehearsal ? nil : kind.refusalCode
     }
 
-    /// The same for the cluster itself.
+    /// Authorizes an operation on the cluster.
     func refusal(_ operation: AccessOperation, or other: AccessOperation? = nil) -> ErrorCode? {
         refusal(operation, .cluster, ResourcePattern.clusterName, orCluster: other)
     }
 
-    /// The same for a topic that may be named by its id. Of an id that is not known the handler says so.
+    /// Authorizes an operation on a topic given by name or id. An unknown id passes, and the handler reports it.
     func refusal(
         _ operation: AccessOperation, topic name: String?, _ id: TopicID, orCluster other: AccessOperation? = nil
     ) -> ErrorCode? {
@@ -80,7 +80,7 @@ final class RequestGate {
         return refusal(operation, .topic, name, orCluster: other)
     }
 
-    /// The same for what has settings: those of brokers and of clients' metrics are the cluster's.
+    /// Authorizes access to settings. Those of brokers and client metrics belong to the cluster.
     func refusal(_ operation: AccessOperation, configOf type: Int8, _ name: String) -> ErrorCode? {
         switch ConfigTarget.Kind(kafkaType: type) {
         case .topic: refusal(operation, .topic, name)
@@ -89,7 +89,7 @@ final class RequestGate {
         }
     }
 
-    /// Whoever may write to any topic may do so idempotently (KIP-679).
+    /// A client that may write to any topic may also write idempotently (KIP-679).
     func refusalOfIdempotentWrites() -> ErrorCode? {
         shard.authorizer?.allowsAny(request.connection.client, .write, .topic) ?? true
             ? nil : refusal(.idempotentWrite)
@@ -115,12 +115,12 @@ final class RequestGate {
 }
 
 extension BrokerShard {
-    /// nil where access is not controlled.
+    /// The gate for a request, or nil if access control is off.
     func gate(for request: RequestContext) -> RequestGate? { authorizer == nil ? nil : RequestGate(self, request) }
 }
 
 extension ResourceKind {
-    /// The same whether or not there is such a resource.
+    /// The error code for a refusal. It does not reveal whether the resource exists.
     var refusalCode: ErrorCode {
         switch self {
         case .topic: .topicAuthorizationFailed
@@ -132,7 +132,7 @@ extension ResourceKind {
     }
 }
 
-/// What a connection's client may do, as far as it has been asked: until access rules change, that is one look.
+/// A connection's cache of authorization results. It is cleared when the access rules change.
 struct AccessDecisions {
     struct Question: Hashable {
         let operation: AccessOperation

@@ -3,8 +3,8 @@
 extension Sequence {
     /// The first element with each key.
     ///
-    /// For what a request names: who names one thing a million times gets one answer, or a small request could ask for more
-    /// than memory holds.
+    /// Handlers use this to answer a repeated entry only once. Otherwise a small request could ask for a response
+    /// larger than memory.
     func uniqued<Key: Hashable>(on key: (Element) -> Key) -> [Element] {
         var seen: Set<Key> = []
         return filter { seen.insert(key($0)).inserted }

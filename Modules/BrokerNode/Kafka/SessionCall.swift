@@ -5,20 +5,20 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// A Kafka connection that travels inside a `Clients.session` call instead of a socket of its own.
+/// A Kafka connection that runs inside a `Clients.session` call instead of on its own socket.
 ///
-/// Bounds: requests that wait are held by their credit, which goes back when the connection has taken them; answers that
-/// wait stop the connection from taking more, as a slow socket does; a client that grants no credit for
-/// `stallMilliseconds` is given up.
+/// Queued requests are bounded by the call's credit, which is returned when the connection takes them. Queued responses
+/// stop the connection from taking more, as a slow socket does. A client that grants no credit for `stallMilliseconds`
+/// is disconnected.
 /// - SeeAlso: docs/decisions/0022-native-client.md
 final class SessionCall: ClientStream, @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable; all else is touched on `call.loop` only, where `begin`, the call's
     // events and the connection run.
 
-    /// Answer bytes that may wait before the connection is told to stop, and when it may go on.
+    /// The amounts of queued output at which the connection pauses and resumes.
     private static let outputHighWatermark = 1 << 20
     private static let outputLowWatermark = 256 << 10
-    /// How long answers may wait for credit: as long as a socket may take nothing.
+    /// How long responses may wait for credit. It matches the limit for a socket that accepts no bytes.
     private static let stallMilliseconds: Int64 = 60_000
 
     fileprivate enum Piece {
@@ -35,7 +35,7 @@ final class SessionCall: ClientStream, @unchecked Sendable {
     private var output: Deque<Piece> = []
     private(set) var pendingOutputByteCount = 0
     private var isAboveHighWatermark = false
-    /// Requests that came while the connection wanted none.
+    /// The requests that arrived while the connection was paused.
     private var held: Deque<(request: SharedBytes, cost: Int)> = []
     private var isPaused = false
     private var isSending = false
@@ -56,7 +56,7 @@ final class SessionCall: ClientStream, @unchecked Sendable {
 
     var isRPC: Bool { true }
 
-    /// Requests of a call are bounded by its credit.
+    /// Does nothing, because the call's credit already bounds the requests.
     func hold(_ byteCount: Int) {}
 
     func begin() {
@@ -116,7 +116,7 @@ final class SessionCall: ClientStream, @unchecked Sendable {
         scheduleSend()
     }
 
-    /// Lets the pieces of one answer, and of all answers of this round, leave together.
+    /// Defers sending, so that all responses of this round leave together.
     private func scheduleSend() {
         guard !isSendScheduled else { return }
         isSendScheduled = true

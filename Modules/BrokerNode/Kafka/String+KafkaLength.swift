@@ -3,8 +3,9 @@
 internal import Primitives
 
 extension String {
-    /// The text, or nil when it is longer than a string of the protocol may be, in whichever version.
+    /// This string, or nil if it is too long for a string field in some version of the Kafka protocol.
     ///
-    /// Clients send none that is, but settings are lists that grow by what is appended, and our own tools have no such limit.
+    /// Kafka clients cannot send such a string, but list settings grow by appending, and Myelin's own tools have no
+    /// limit.
     var fittingKafkaString: String? { utf8.count <= textByteCountMax ? self : nil }
 }

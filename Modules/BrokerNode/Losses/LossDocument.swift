@@ -4,17 +4,17 @@ internal import FoundationEssentials
 internal import Metadata
 internal import Primitives
 
-/// A record of `__loss_manifest`: JSON, for whoever has to explain a loss and has a consumer at hand.
+/// A record of `__loss_manifest`. It is JSON, so that an operator can read it with any consumer.
 ///
 /// - SeeAlso: docs/formats/loss-manifest.md
 struct LossDocument: Encodable {
-    /// A batch takes no further manifest above this.
+    /// No more manifests are added to a batch once it has this many bytes.
     static let batchByteCountMax = 512 << 10
 
     struct Account: Encodable {
         var replica: Int32
         var firstOffset: Int64
-        /// The last one is the one before.
+        /// The offset after the last record.
         var endOffset: Int64
         var recordCount: Int64
         var lastTimestamp: Int64?
@@ -79,10 +79,10 @@ struct LossDocument: Encodable {
         isComplete = loss.isComplete
     }
 
-    /// Of the record: one for each election.
+    /// The record's key, which identifies one election.
     var key: String { "\(topicId):\(partition):\(leaderEpoch)" }
 
-    /// Equal manifests have equal bytes.
+    /// Encodes deterministically, so that equal manifests give equal bytes.
     func encoded() -> [UInt8] {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]

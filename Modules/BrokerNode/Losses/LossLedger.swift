@@ -7,10 +7,10 @@ internal import RecordBatch
 internal import Replication
 internal import StorageEngine
 
-/// Writes the loss manifests of the metadata into `__loss_manifest`, where this broker leads it: for each manifest one key,
-/// whose newest record says all that is known.
+/// Copies the loss manifests from the metadata into `__loss_manifest`, on the broker that leads it. Each manifest has
+/// one key, and the newest record for that key is complete.
 ///
-/// What is there is read first, so that a leader after another writes only what is new.
+/// The ledger reads the topic first, so that a new leader writes only what has changed.
 final class LossLedger {
     private static let retryMilliseconds: Int64 = 1_000
 
@@ -47,7 +47,7 @@ final class LossLedger {
 
     func stop() { isStopped = true }
 
-    /// Writes what the metadata knows and the topic does not.
+    /// Writes the manifests that are missing from the topic or out of date there.
     func write() {
         guard isLoaded, !isWriting, !isStopped else { return }
         let wall = shard.wallClock
@@ -70,7 +70,7 @@ final class LossLedger {
             guard failure == nil else { return writeLater() }
             written.merge(new) { $1 }
             isWriting = false
-            // The metadata may know more by now, or there was more than one batch holds.
+            // The metadata may have changed meanwhile, or not everything fitted into one batch.
             write()
         }
     }

@@ -6,17 +6,17 @@ internal import Primitives
 internal import Replication
 internal import StorageEngine
 
-/// What a shard tells of unclean elections: what each manifest of the metadata still lacks and this shard knows is
-/// worked out anew whenever either may have changed, so nothing has to be remembered over a failure.
+/// Reports to the controller what this shard knows about unclean elections. It works out what each manifest still lacks
+/// whenever that may have changed, so no state has to survive a failure.
 /// - SeeAlso: docs/decisions/0017-loss-manifest.md
 final class LossReports {
-    /// Between two attempts while no controller answers.
+    /// The pause between attempts while no controller answers.
     private static let retryMilliseconds: Int64 = 1_000
 
     private struct Pending: Hashable {
         let partition: PartitionID
         let leaderEpoch: LeaderEpoch
-        /// Of a group's coordinator; nil for what a replica tells.
+        /// The partition of the group coordinator that reports, or nil for a replica's report.
         let coordinator: PartitionIndex?
 
         init(_ loss: LossManifest, from coordinator: PartitionIndex? = nil) {
@@ -31,7 +31,7 @@ final class LossReports {
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// Something changed that a manifest may be missing: looks when the round's other work is done.
+    /// Schedules a check for missing reports after the current round's other work.
     func becomeDue() {
         guard !isScheduled, shard.image.hasLosses else { return }
         isScheduled = true
@@ -61,7 +61,7 @@ final class LossReports {
             let end = partition.log.startOffset(ofEpochsFrom: loss.leaderEpoch)
             submit(.began(logEnd: end, highWatermark: partition.knownHighWatermark), to: loss)
         } else if loss.awaited.contains(shard.node.id), partition.isLeader || partition.isMatched {
-            // Its log became a beginning of the leader's, or is the leader's, without giving anything up.
+            // This replica leads, or its log is a prefix of the leader's, so it had nothing to discard.
             let end = min(partition.log.logEndOffset, loss.logEnd ?? partition.log.logEndOffset)
             submit(.held(ReplicaAccount(replica: shard.node.id, from: end, end: end)), to: loss)
         }
@@ -111,26 +111,26 @@ final class LossReports {
     }
 }
 
-// MARK: Before records go
+// MARK: Before truncation
 
 extension LossReports {
-    /// Whether a follower may drop what its leader does not have. When an unclean election took it away, the manifest has
-    /// to know first; until it does, the leader is told to ask again.
+    /// Whether a follower may discard records that its leader does not have. If an unclean election lost them, the
+    /// manifest must record them first, and until then the leader is told to try again.
     func mayDiscard(_ decision: FollowerDecision, of partition: Partition, in epoch: LeaderEpoch) -> Bool {
         let status = partition.status
         guard status.logStart < status.logEnd else { return true }
-        // The election and its manifest come in one piece of metadata.
+        // The manifest arrives together with its election, so wait until the metadata has that epoch.
         guard let known = shard.image.partition(partition.id), known.leaderEpoch >= epoch else { return false }
         guard let loss = shard.image.loss(of: partition.id, endingEpoch: status.lastEpoch) else { return true }
         let start: Offset
         switch decision {
         case .append, .answer: return true
         case .cut(let offset): start = offset
-        // What the leader no longer has because it is old is no loss.
+        // Records that the leader removed by retention do not count as lost.
         case .restart: start = max(status.logStart, min(loss.logEnd ?? status.logStart, status.logEnd))
         }
         if loss.account(of: shard.node.id)?.covers(start..<status.logEnd) == true { return true }
-        // The leader asks again and again; an account reads the header of every batch that would go.
+        // Building an account reads every discarded batch's header, so skip it while the leader retries.
         guard !pending.contains(Pending(loss)) else { return false }
         do throws(DiskFault) {
             let account = try partition.account(from: start, on: shard.disk)
@@ -143,7 +143,7 @@ extension LossReports {
 }
 
 extension Partition {
-    /// The highest high watermark this replica has heard of, once it has.
+    /// The highest high watermark that this replica knows, or nil if it knows none yet.
     var knownHighWatermark: Offset? { highWatermark > log.logStartOffset ? highWatermark : nil }
 
     var isMatched: Bool { follower?.isMatched ?? false }
@@ -165,7 +165,8 @@ extension Partition {
 }
 
 extension CommittedOffset {
-    /// Whether it was committed before the election, beyond what is left. What was committed later speaks of new records.
+    /// Whether this offset was committed before the election and lies beyond the surviving records. Later commits refer
+    /// to new records.
     fileprivate func isTouched(by loss: LossManifest, from start: Offset) -> Bool {
         offset > start && committedAt <= loss.time && leaderEpoch < loss.leaderEpoch
             && (topicID == .zero || topicID == loss.partition.topic)

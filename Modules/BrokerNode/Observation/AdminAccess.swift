@@ -4,7 +4,7 @@ internal import ClusterSecurity
 internal import Transport
 
 extension BrokerNode {
-    /// The refusal for a client that may not read metrics, which takes the right to describe the cluster; nil: it may.
+    /// The error response if the client may not read metrics, otherwise nil. It needs Describe on the cluster.
     func refusal(of request: HTTPRequest) async -> HTTPResponse? {
         let authorizer: Authorizer?
         do { authorizer = try await accessRules()?.authorizer } catch {

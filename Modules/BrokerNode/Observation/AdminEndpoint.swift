@@ -10,12 +10,12 @@ public final class AdminEndpoint: Sendable {
 
     private init(listener: HTTPListener) { self.listener = listener }
 
-    /// Where it listens; the real port when 0 was asked for.
+    /// The listening address. If port 0 was configured, this has the port that was bound.
     public var address: NetworkAddress { listener.address }
 
-    /// Listens on `host` and `port` (0: any free one), on a thread of its own.
+    /// Listens on `host` and `port`, on a thread of its own. Port 0 picks a free port.
     ///
-    /// - Parameter process: For the metrics that the node cannot know.
+    /// - Parameter process: The facts about the process that the metrics include.
     /// - Throws: `ListenerFault`, `StartFailure.tls`.
     public static func start(
         for node: BrokerNode, host: String, port: Int, process: ProcessFacts = ProcessFacts()
@@ -66,7 +66,7 @@ public final class AdminEndpoint: Sendable {
         return HTTPResponse(status: isGood ? 200 : 503, contentType: "application/json", body: Array(body.utf8))
     }
 
-    /// Text inside the quotes of JSON (RFC 8259, section 7).
+    /// Escapes text for a JSON string (RFC 8259, section 7).
     private static func escaped(_ text: String) -> String {
         var escaped = ""
         for scalar in text.unicodeScalars {
@@ -85,14 +85,14 @@ public final class AdminEndpoint: Sendable {
 extension BrokerNode {
     /// Every metric of `MetricCatalogue`, in the Prometheus text format 0.0.4.
     ///
-    /// Takes at most five seconds. A shard that does not answer in time is told of with its last numbers, and counted in
-    /// `myelin_scrape_unanswered_shards`.
-    /// - Parameter process: For the metrics that the node cannot know.
+    /// It takes at most five seconds. A shard that does not answer in time is reported with its previous values, and
+    /// counted in `myelin_scrape_unanswered_shards`.
+    /// - Parameter process: The facts about the process that the metrics include.
     public func metricsText(of process: ProcessFacts = ProcessFacts()) async -> String {
         PrometheusText.export([await observer.metrics(of: process)])
     }
 
-    /// As `metricsText(of:)`, with another bound than five seconds.
+    /// Like `metricsText(of:)`, with a custom timeout.
     package func metricsText(withinMilliseconds milliseconds: Int64) async -> String {
         PrometheusText.export([
             await observer.metrics(of: ProcessFacts(), withinMilliseconds: milliseconds)

@@ -6,7 +6,7 @@ internal import Telemetry
 
 /// Metrics that clients measured themselves and pushed to this broker (KIP-714).
 ///
-/// A lock, because a client that comes again may be on any shard; it is taken once or twice in a client's interval.
+/// It needs a lock because a client may reconnect to any shard. The lock is taken once or twice per push interval.
 final class ClientMetricsBoard: Sendable {
     struct State {
         var instances = ClientInstances()
@@ -23,7 +23,7 @@ final class ClientMetricsBoard: Sendable {
         try state.withLock { state throws(ClientInstances.Refusal) in try work(&state.instances) }
     }
 
-    /// Keeps what a push of `byteCount` bytes said.
+    /// Stores the readings from a push of `byteCount` bytes.
     func record(_ readings: [ClientReading], of id: ClientInstanceID, byteCount: Int) {
         state.withLock { state in
             state.instances.keep(readings, of: id)
@@ -47,7 +47,7 @@ final class ClientMetricsBoard: Sendable {
         }
     }
 
-    /// Of a number that is finite; the nearest there is.
+    /// Converts a finite number to thousandths, rounded and clamped to `Int64`.
     private static func thousandths(_ value: Double) -> Int64 {
         let scaled = (value * 1_000).rounded()
         return Int64(exactly: scaled) ?? (scaled < 0 ? .min : .max)

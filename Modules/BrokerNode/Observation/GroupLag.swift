@@ -17,7 +17,7 @@ struct GroupPosition: Sendable {
     /// Nil where the group has committed nothing.
     let committed: Offset?
 
-    /// From where on an unread record is looked for.
+    /// Where the search for the first unread record starts.
     var place: RecordPlace { RecordPlace(partition: partition, offset: committed ?? Offset(-1)) }
 }
 
@@ -26,19 +26,19 @@ struct RecordPlace: Hashable, Sendable {
     let offset: Offset
 }
 
-/// Lags of all groups, within bounds.
+/// The lag of all groups, within the limits of the survey.
 struct LagReport: Sendable {
     /// In the order of the offsets topic's partitions, then by group, topic and partition.
     var lags: [(position: GroupPosition, lag: Lag)] = []
     /// Partitions that groups read and have committed nothing for, with the records that are there.
     var uncommitted: [(position: GroupPosition, recordCount: Int64)] = []
-    /// Groups that are missing above, or some of whose partitions are.
+    /// The number of groups that are wholly or partly missing from the report.
     var leftOutGroupCount = 0
-    /// Lags whose time is not known, because it takes a read too many or the record cannot be read.
+    /// The number of lags without a time, because the read limit was reached or the record is unreadable.
     var leftOutTimeCount = 0
-    /// Shards that did not answer in time: what only they know is missing.
+    /// The shards that did not answer in time. Their data is missing from the report.
     var unansweredShards: Set<Int> = []
-    /// What was found after committed offsets and does not change, for the next report.
+    /// The first unread records that cannot change, cached for the next report.
     var unread: [RecordPlace: UnreadRecord] = [:]
 
     fileprivate mutating func add(_ position: GroupPosition, _ finding: LagSurvey.Finding) {
@@ -49,14 +49,14 @@ struct LagReport: Sendable {
         let lag = bounds.lag(after: committed, unread)
         lags.append((position, lag))
         if lag.time == .unknown { leftOutTimeCount += 1 }
-        // A transaction that is open may yet be aborted, and its records with it.
+        // Do not cache a record of an open transaction, which may still be aborted.
         if case .first(let offset, _)? = unread, offset >= bounds.lastStableOffset { return }
         self.unread[position.place] = unread
     }
 }
 
-/// Works out how far groups are behind that are coordinated here: committed offsets from the shards, high watermarks and
-/// unread records from the leaders of the partitions, here or on other brokers.
+/// Computes the lag of the groups that this broker coordinates. It gets committed offsets from the shards, and high
+/// watermarks and unread records from the partitions' leaders, on this or other brokers.
 struct LagSurvey: Sendable {
     struct Limits: Sendable {
         /// Most lags in one report, and most partitions without a commit.
@@ -67,7 +67,7 @@ struct LagSurvey: Sendable {
 
     fileprivate struct Finding {
         let bounds: PartitionAnswer
-        /// Nil where nobody has looked.
+        /// Nil if the log was not read.
         var unread: UnreadRecord?
     }
 
@@ -76,7 +76,7 @@ struct LagSurvey: Sendable {
     let node: NodeID
     let limits: Limits
     let deadline: ContinuousClock.Instant
-    /// `unread` of the report before.
+    /// The cached `unread` of the previous report.
     let known: [RecordPlace: UnreadRecord]
 
     func report() async -> LagReport {
@@ -97,7 +97,7 @@ struct LagSurvey: Sendable {
                 let known = report.unread[position.place] ?? known[position.place]
                 report.add(position, await finding(at: position, bounds, known, &readCount))
             }
-            // A partition that is gone takes its lag with it.
+            // A partition that no longer exists has no lag to report.
         }
         report.leftOutGroupCount += missing.count
         return report
@@ -134,14 +134,14 @@ struct LagSurvey: Sendable {
             await shards.answer(of: position.owner, by: deadline) { shard, reply in
                 shard.look(up: question, in: shard.partitions[position.partition], reply: reply)
             }
-        // What cannot be read here is reported where a consumer asks for it.
+        // A read error is not reported here. The consumer that fetches the record will see it.
         guard case .success(let found)? = answer else { return Finding(bounds: bounds) }
         return Finding(bounds: found, unread: found.unread(after: committed))
     }
 
     // MARK: What other brokers lead
 
-    /// What the leaders say that answer in time, with the unread records that are not known from before.
+    /// Asks the other leaders for their offsets and for uncached unread records. Late answers are left out.
     private func findings(
         about positions: [GroupPosition], _ readCount: inout Int
     ) async -> [RecordPlace: Finding] {
@@ -214,7 +214,7 @@ struct LagSurvey: Sendable {
 }
 
 extension UnreadRecord {
-    /// Whether what was found earlier is still so.
+    /// Whether a cached result is still valid.
     fileprivate func holds(in bounds: PartitionAnswer) -> Bool {
         switch self {
         case .first(let offset, _): offset >= bounds.logStartOffset
@@ -223,7 +223,7 @@ extension UnreadRecord {
     }
 }
 
-/// Where groups are. Partitions without a commit take no room from those with one.
+/// The positions of groups. Partitions with and without a commit have separate limits.
 private struct GroupPositions: Sendable {
     typealias Room = (committed: Int, uncommitted: Int)
 
@@ -243,7 +243,7 @@ private struct GroupPositions: Sendable {
 }
 
 extension BrokerShard {
-    /// What the groups read that one partition of `__consumer_offsets` holds, by group, topic and partition.
+    /// The positions of the groups in one partition of `__consumer_offsets`, sorted by group, topic and partition.
     fileprivate func positions(of coordinator: PartitionIndex, _ room: GroupPositions.Room) -> GroupPositions {
         var found = GroupPositions()
         guard let coordinatorDriver = groups[coordinator], coordinatorDriver.isLoaded else { return found }

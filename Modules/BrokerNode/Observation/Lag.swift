@@ -4,7 +4,7 @@ internal import Groups
 internal import Metadata
 internal import Primitives
 
-/// How far a group is behind in one partition, for the tool, the metrics and the doctor alike.
+/// How far a group is behind in one partition. The command line tool, the metrics and the doctor all use this.
 /// - SeeAlso: docs/operations/metrics.md, "Lag"
 struct Lag: Sendable, Equatable {
     enum Time: Sendable, Equatable {
@@ -13,8 +13,8 @@ struct Lag: Sendable, Equatable {
         case since(Timestamp)
         case unknown
 
-        /// Nil where it is not known: the record may also be without a time. A producer's clock may be ahead of ours: an
-        /// age is never negative.
+        /// The lag in time, or nil if it is unknown or the record has no timestamp. It is never negative, even if the
+        /// producer's clock is ahead of the broker's.
         func milliseconds(at wall: Timestamp) -> Int64? {
             switch self {
             case .upToDate: 0
@@ -24,12 +24,12 @@ struct Lag: Sendable, Equatable {
         }
     }
 
-    /// From the first unread record to the high watermark.
+    /// The number of offsets from the first unread record to the high watermark.
     let recordCount: Int64
     let time: Time
 }
 
-/// What a look into the log finds from a committed offset on.
+/// The result of searching the log for the first record at or after a committed offset.
 enum UnreadRecord: Sendable, Equatable {
     case first(Offset, Timestamp)
     /// Up to this high watermark there are only markers, aborted records and offsets that compaction has emptied.
@@ -37,16 +37,16 @@ enum UnreadRecord: Sendable, Equatable {
 }
 
 extension PartitionAnswer {
-    /// Records of the partition; the lag of a group that begins with the first.
+    /// The number of offsets in the log, which is the lag of a group that starts at the beginning.
     var recordCount: Int64 { highWatermark.distance(from: logStartOffset) }
 
-    /// What the leader has found for a question about `committed`.
+    /// The first unread record, given that this answers a lookup of `committed`.
     func unread(after committed: Offset) -> UnreadRecord {
-        // A leader of an earlier version tells the time only.
+        // A leader running an older version reports only the timestamp.
         timestamp.map { .first(offset ?? committed, $0) } ?? .nothing(below: highWatermark)
     }
 
-    /// - Parameter unread: nil where nobody has looked: every offset counts as a record then.
+    /// - Parameter unread: Nil if the log was not read. Every offset then counts as a record.
     func lag(after committed: Offset, _ unread: UnreadRecord?) -> Lag {
         func count(from offset: Offset) -> Int64 { max(0, highWatermark.distance(from: max(offset, logStartOffset))) }
         switch unread {
@@ -70,7 +70,7 @@ extension GroupFacts {
     /// All partitions of the topics that the group has committed offsets for or that its members are assigned, sorted.
     func partitions(committed: [TopicPartition: CommittedOffset], in image: MetadataImage) -> [GroupPartition] {
         let committed = committed.filter { partition, offset in
-            // A topic of the same name that was made later has nothing to do with this offset.
+            // Ignore offsets committed for an earlier topic of the same name.
             offset.topicID == .zero || image.topic(named: partition.topic).map { $0.id == offset.topicID } ?? true
         }
         var owners: [TopicPartition: MemberMetadata] = [:]

@@ -15,23 +15,23 @@ public struct NodeHealth: Hashable, Sendable {
 
 /// Whether a node can do its work.
 public struct NodeReadiness: Hashable, Sendable {
-    /// Something without which a node does not do its work.
+    /// A reason why a node cannot do its work.
     public enum Obstacle: Hashable, Sendable {
-        /// It is being stopped: no new connections are taken.
+        /// The node is stopping and accepts no new connections.
         case stopping
         case shardUnanswered(Int)
         /// `<topic>-<index>` of a partition whose log could not be opened, or went out of service.
         case partitionUnavailable(String)
-        /// Why, in words: full, offline, or what a test write met.
+        /// The data folder is full, is offline, or failed a test write. The text says which.
         case dataFolderTakesNoWrites(String)
     }
 
-    /// Why the cluster cannot count on this broker yet. Who stops one broker after the other has to wait, or partitions would
-    /// lose their leaders; a node that is a cluster of its own is never absent.
+    /// Why the cluster cannot rely on this broker yet. A rolling restart must wait for this to clear, or partitions
+    /// would lose their leaders. A standalone node is never absent.
     public enum Absence: Hashable, Sendable, CustomStringConvertible {
-        /// It is not registered, or fenced.
+        /// The broker is not registered, or is fenced.
         case notMember
-        /// Since its start it has not been in every in-sync set that it belongs to; that many lack it.
+        /// The broker has not yet joined the in-sync sets of this many of its partitions since it started.
         case notInSync(partitionCount: Int)
 
         /// One sentence without its full stop.
@@ -43,7 +43,7 @@ public struct NodeReadiness: Hashable, Sendable {
         }
     }
 
-    /// In the order in which they are declared; partitions by name.
+    /// The obstacles in the order of their cases, with partitions sorted by name.
     public let obstacles: [Obstacle]
     public let absence: Absence?
 
@@ -60,7 +60,7 @@ extension BrokerNode {
         return NodeHealth(unansweredShards: answers.indices.filter { answers[$0] == nil })
     }
 
-    /// Looks at everything a client needs, for at most one second; writes a byte to the data folder.
+    /// Checks everything that clients need, within one second. This includes a test write to the data folder.
     public func readiness() async -> NodeReadiness {
         let answers = await shards.values(by: .now + .milliseconds(Self.healthMilliseconds)) { $0.readiness() }
         let shards = answers.compactMap(\.self)
@@ -83,8 +83,7 @@ private struct ShardReadiness: Sendable {
 }
 
 extension BrokerShard {
-    /// Something here works again only when the process is started anew: a failed synchronize, or a log that cannot be
-    /// opened.
+    /// Whether the shard has a fault that needs a restart: a failed synchronize, or a log that cannot be opened.
     package var needsRestart: Bool { directory == .failed || !unavailable.isEmpty }
 
     private var unavailable: [String] {
@@ -99,19 +98,19 @@ extension BrokerShard {
             isDraining: isDraining, unavailable: unavailable, writeObstacle: writeObstacle(), absence: absence())
     }
 
-    /// Only the shard that keeps the membership knows.
+    /// Why the cluster cannot rely on this broker yet. Always nil except on the controller's shard.
     package func absence() -> NodeReadiness.Absence? {
         guard let membership, controller == nil else { return nil }
         guard isMember else { return .notMember }
         let awaited = (membership.awaited ?? Set(image.partitions(on: node.id))).filter(isOutOfSync)
         membership.awaited = awaited
-        // Where nobody leads there is nothing to catch up with.
+        // A partition without a leader has nothing to catch up with.
         let count = awaited.count { image.partition($0)?.leader != NodeID.none }
         return count == 0 ? nil : .notInSync(partitionCount: count)
     }
 
-    /// Whether the in-sync set of a partition that lives here lacks this replica. A move that brings it may take hours, and the
-    /// partition has its other replicas.
+    /// Whether this broker's replica is missing from the in-sync set. A replica that a move is adding does not count,
+    /// because the move may take hours and the partition still has its other replicas.
     private func isOutOfSync(_ id: PartitionID) -> Bool {
         guard let partition = image.partition(id), partition.replicas.contains(node.id) else { return false }
         return !partition.inSyncReplicas.contains(node.id) && !partition.addingReplicas.contains(node.id)
@@ -119,7 +118,7 @@ extension BrokerShard {
 
     private func writeObstacle() -> String? {
         guard directory == .healthy else { return directory.label }
-        // One folder for all shards: one of them tries.
+        // All shards share the data folder, so only one of them does the test write.
         guard index == Self.controllerShard else { return nil }
         do throws(DiskFault) {
             let file = try disk.open(Self.probePath, .createOrOpen)

@@ -18,12 +18,12 @@ final class NodeObserver: Sendable {
     /// Longest that a scrape waits for the shards; a scraper of Prometheus gives up after ten seconds.
     static let scrapeMilliseconds: Int64 = 5_000
 
-    /// The ways to the other brokers, for all who ask them.
+    /// The connections to the other brokers, shared with the admin service.
     let peers: PeerBrokers
     private let node: NodeID
     private let shards: ShardSet
     private let scrubber: Scrubber
-    /// In the order of the setting.
+    /// The listeners, in the order of the setting.
     private let listeners: [FrameListener]
     private let settings: BrokerSettings
     private let clientMetrics: ClientMetricsBoard
@@ -75,7 +75,7 @@ final class NodeObserver: Sendable {
         return set
     }
 
-    /// How far the groups are behind that are coordinated here.
+    /// The lag of the groups that this broker coordinates.
     func lag(by deadline: ContinuousClock.Instant = .now + .milliseconds(scrapeMilliseconds)) async -> LagReport {
         let survey = LagSurvey(
             shards: shards, peers: peers, node: node, limits: lagLimits, deadline: deadline,
@@ -85,7 +85,7 @@ final class NodeObserver: Sendable {
         return report
     }
 
-    /// What the scrubber has done so far, and how often it is to do it.
+    /// The scrubber's progress.
     var scrub: ScrubNumbers { scrubber.numbers.withLock { $0 } }
     var scrubIntervalMilliseconds: Int64 { scrubber.intervalMilliseconds }
 
@@ -100,7 +100,7 @@ final class NodeObserver: Sendable {
     private func add(_ numbers: [ShardNumbers], to set: inout MetricSet) {
         for evidence in LogDamage.Evidence.allKinds { set.add(0, to: MetricCatalogue.damagedRanges, evidence.label) }
         for shard in numbers { shard.add(to: &set, dataDirectory: dataDirectory) }
-        // Where series are folded, the same ones are kept each time.
+        // Sort, so that the same series are kept in every scrape if some have to be folded together.
         let partitions = numbers.flatMap(\.partitions).sorted { ($0.topic, $0.index) < ($1.topic, $1.index) }
         for partition in partitions { partition.add(to: &set) }
     }
@@ -117,7 +117,7 @@ extension LagReport {
             let partition = String(position.partition.index.rawValue)
             set.add(lag.recordCount, to: MetricCatalogue.lagRecords, position.group, position.topic, partition)
             guard let milliseconds = lag.time.milliseconds(at: wall) else { continue }
-            // 1970 is 56 years ago: the product fits by far.
+            // An age is at most the time since 1970, which fits easily into `Int64` nanoseconds.
             set.add(
                 milliseconds * 1_000_000, to: MetricCatalogue.lagSeconds, position.group, position.topic, partition)
         }

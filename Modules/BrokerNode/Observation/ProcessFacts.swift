@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a node cannot know of the process it runs in; whoever starts it says so.
+/// Facts about the process that the node cannot find out itself. The code that starts the node supplies them.
 public struct ProcessFacts: Sendable {
-    /// As `--version` tells it.
+    /// The version that `--version` prints.
     public var version: String
-    /// Of the source it was built from.
+    /// The commit that the program was built from.
     public var commit: String
-    /// Log lines left out so far because their like was written just before.
+    /// The number of log lines suppressed so far because a similar line had just been written.
     public var suppressedLogLineCount: @Sendable () -> Int64
 
     public init(

@@ -5,7 +5,7 @@ internal import Primitives
 internal import Replication
 internal import Telemetry
 
-/// How a partition stands with its replicas, as its shard sees it.
+/// The replication state of a partition, as its shard sees it.
 struct PartitionStatus: Sendable {
     var isLed = false
     var isOffline = false
@@ -20,7 +20,7 @@ struct PartitionStatus: Sendable {
 struct FollowerLag: Sendable {
     let follower: NodeID
     let recordCount: Int64
-    /// 0 while it has everything.
+    /// The time since the follower was last caught up, or 0 if it is caught up now.
     let nanoseconds: Int64
 }
 
@@ -56,7 +56,7 @@ extension [PartitionStatus] {
         set.add(Int64(count(where: \.isUnderMinInSync)), to: MetricCatalogue.underMinInSync)
         set.add(Int64(count(where: \.isAtMinInSync)), to: MetricCatalogue.atMinInSync)
         set.add(Int64(count(where: \.isReassigning)), to: MetricCatalogue.reassigningPartitions)
-        // One series a follower, not one a partition: of each the worst.
+        // Export one series per follower, with its worst lag over all partitions.
         var worst: [NodeID: (records: Int64, nanoseconds: Int64)] = [:]
         for lag in lazy.flatMap(\.followers) {
             let known = worst[lag.follower] ?? (0, 0)

@@ -5,8 +5,8 @@ internal import Transport
 extension ShardSet {
     /// Puts a question to a shard from outside the loops.
     ///
-    /// - Parameter question: Runs on the shard's loop and answers there, at once or after the disk has.
-    /// - Returns: nil when the loop or its disk has not answered by `deadline`, or the task was cancelled.
+    /// - Parameter question: Runs on the shard's loop, and replies there at once or after a disk read.
+    /// - Returns: Nil if there is no reply by `deadline`, or the task was cancelled.
     func answer<Value: Sendable>(
         of index: Int, by deadline: ContinuousClock.Instant,
         _ question: @escaping @Sendable (BrokerShard, @escaping @Sendable (Value) -> Void) -> Void
@@ -24,7 +24,7 @@ extension ShardSet {
                 return nil
             }
             race.addTask {
-                // Cancelled as soon as there is an answer, so an early end of the sleep means nothing.
+                // The sleep is cancelled when the answer arrives, so its error can be ignored.
                 try? await Task.sleep(until: deadline, clock: .continuous)
                 return nil
             }
@@ -34,7 +34,7 @@ extension ShardSet {
         }
     }
 
-    /// As above, for what the loop can say at once.
+    /// Like `answer(of:by:_:)`, for a value that the shard can compute at once.
     func value<Value: Sendable>(
         of index: Int, by deadline: ContinuousClock.Instant, _ body: @escaping @Sendable (BrokerShard) -> Value
     ) async -> Value? {

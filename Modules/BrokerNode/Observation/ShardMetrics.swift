@@ -16,7 +16,7 @@ struct ShardMetrics: Sendable {
     private(set) var rejectedFrameCounts = [UInt64](repeating: 0, count: RejectReason.allCases.count)
     /// Logins that succeeded, and those that failed by reason.
     private(set) var loginCounts: [SaslMechanism: [SaslRefusal?: UInt64]] = [:]
-    /// Records of the audit that are not kept yet.
+    /// The number of audit records that are not stored yet.
     var waitingAuditRecordCount = 0
     /// Record bytes handed to fetches: copied from the page cache, left in it for `sendfile`, read from the device.
     var readCachedByteCount: UInt64 = 0
@@ -35,7 +35,7 @@ struct ShardMetrics: Sendable {
     var recoveryNanoseconds: Int64 = 0
     private(set) var recoveredByteCount: UInt64 = 0
     private(set) var cutByteCount: UInt64 = 0
-    /// Of partitions that are not here any more.
+    /// The bytes and records that were appended to partitions that this shard no longer has.
     private(set) var departedByteCount: UInt64 = 0
     private(set) var departedRecordCount: UInt64 = 0
     /// Partitions of this shard whose log could not be opened.
@@ -58,7 +58,7 @@ struct ShardMetrics: Sendable {
 
     mutating func count(_ reason: RejectReason) { rejectedFrameCounts[reason.place] += 1 }
 
-    /// - Parameter refusal: nil: the client is logged in.
+    /// - Parameter refusal: Nil if the login succeeded.
     mutating func loggedIn(by mechanism: SaslMechanism, _ refusal: SaslRefusal?) {
         loginCounts[mechanism, default: [:]][refusal, default: 0] += 1
     }
@@ -78,7 +78,7 @@ struct ShardMetrics: Sendable {
         cutByteCount += UInt64(report.cutByteCount)
     }
 
-    /// What a partition has counted stays counted when it goes.
+    /// Keeps the counts of a partition that leaves this shard, so that the totals do not go down.
     mutating func departed(_ partition: Partition) {
         departedByteCount += partition.appendedByteCount
         departedRecordCount += partition.appendedRecordCount
@@ -98,7 +98,7 @@ struct Histograms: Sendable {
     }
 
     mutating func observe(_ nanoseconds: Int64, in place: Int) {
-        // Few and rising bounds, and most values are small: walking beats a binary search.
+        // There are few buckets and most values are small, so a linear search beats a binary one.
         let bounds = Self.bounds
         var bucket = 0
         while bucket < bounds.count, nanoseconds > bounds[bucket] { bucket += 1 }
@@ -125,7 +125,7 @@ enum APIPlace {
     static func of(_ api: APIKey) -> Int { byNumber[Int(api.rawValue)] }
 }
 
-/// Columns of the error codes: Kafka's code and one, because −1 is the first, then Myelin's own codes.
+/// The column of each error code. Kafka's codes come first, shifted by one because they start at −1, then Myelin's.
 enum ErrorPlace {
     private static let ownStart =
         Int(ErrorCode.allCases.map(\.rawValue).filter { $0 < ErrorCode.ownMin }.max() ?? 0) + 2
@@ -137,7 +137,7 @@ enum ErrorPlace {
         return place
     }
 
-    /// Kafka's names in capitals, by place; nil where no code is.
+    /// The upper-case name of the code in each column, or nil if the column has no code.
     static let names: [String?] = {
         var names = [String?](repeating: nil, count: count)
         for code in ErrorCode.allCases { names[of(code.rawValue)] = code.name }

@@ -11,7 +11,7 @@ internal import Transactions
 internal import Transport
 
 extension ShardNumbers {
-    /// Adds what this shard knows, but its partitions.
+    /// Adds this shard's metrics, except those of individual partitions.
     func add(to set: inout MetricSet, dataDirectory: String) {
         addRequests(to: &set)
         addConnections(to: &set)
@@ -94,7 +94,7 @@ extension ShardNumbers {
         for state in [DirectoryHealth.healthy, .full, .failed] {
             set.add(state == directory ? 1 : 0, to: MetricCatalogue.logDirectoryState, dataDirectory, state.label)
         }
-        // Each shard asks the same file system.
+        // All shards use the same file system, so only the first reports it.
         if index == 0, let freeByteCount {
             set.add(freeByteCount, to: MetricCatalogue.logDirectoryFreeBytes, dataDirectory)
         }
@@ -157,7 +157,7 @@ extension ScrubNumbers {
         set.add(faultCount, to: MetricCatalogue.scrubFaults)
     }
 
-    /// Milliseconds since the last whole pass began, or since the start where there was none.
+    /// The milliseconds since the last completed pass began, or since the start if none has completed.
     func age(at now: Timestamp) -> Int64 {
         max(0, now.rawValue - (lastPassStart == .none ? since : lastPassStart).rawValue)
     }

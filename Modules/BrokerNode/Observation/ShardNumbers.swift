@@ -19,9 +19,9 @@ struct ShardNumbers: Sendable {
     let topicCount: Int
     let imageOffset: Offset
     let directory: DirectoryHealth
-    /// Nil where the file system does not say.
+    /// Nil if the file system does not report it.
     let freeByteCount: Int64?
-    /// In folders that belong to no partition, on the shard that looks after the data folder.
+    /// The size of the stray folders. Only the controller's shard counts them.
     let strayByteCount: Int64
     let replication: ReplicationCounters
     /// Present on the shard that looks after compaction.
@@ -31,13 +31,13 @@ struct ShardNumbers: Sendable {
     var transactions: [TransactionNumbers] = []
 }
 
-/// What is told of compaction.
+/// The metrics of the log cleaner.
 struct CleanerNumbers: Sendable {
     let counts: CleanerCounts
     let uncleanable: [UncleanablePartition]
 }
 
-/// What is told of one partition.
+/// The metrics of one partition.
 struct PartitionNumbers: Sendable {
     let topic: String
     let index: PartitionIndex
@@ -75,9 +75,9 @@ struct PartitionNumbers: Sendable {
     }
 }
 
-/// What is told of the groups of one partition of `__consumer_offsets`.
+/// The metrics of the groups in one partition of `__consumer_offsets`.
 struct GroupNumbers: Sendable {
-    /// In the order of `GroupState.allCases`.
+    /// The number of groups in each state, in the order of `GroupState.allCases`.
     private(set) var counts = [Int](repeating: 0, count: GroupState.allCases.count)
     private(set) var memberCount = 0
     let completedRebalanceCount: Int
@@ -94,12 +94,12 @@ struct GroupNumbers: Sendable {
     }
 }
 
-/// What is told of the transactions of one partition of `__transaction_state`.
+/// The metrics of the transactions in one partition of `__transaction_state`.
 struct TransactionNumbers: Sendable {
     let countByState: [TransactionState: Int]
     let counts: TransactionCounts
     let markerBacklog: Int
-    /// 0 where no transaction is open.
+    /// The age of the oldest open transaction, or 0 if none is open.
     let oldestMilliseconds: Int64
 
     init(_ coordinatorDriver: TransactionCoordinatorDriver, at wall: Timestamp) {
@@ -115,7 +115,7 @@ extension ShardSet {
     /// Partitions looked at in one turn of a loop.
     private static let partitionsPerTurn = 500
 
-    /// Everything of one shard, gathered in several turns of its loop so that no scrape holds it up.
+    /// Gathers all metrics of one shard over several turns of its loop, so that a scrape does not hold it up.
     func numbers(of index: Int, by deadline: ContinuousClock.Instant) async -> ShardNumbers? {
         let loop = loops[index]
         let first = await value(of: index, by: deadline) { shard in

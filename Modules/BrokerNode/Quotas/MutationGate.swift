@@ -13,15 +13,15 @@ struct MutationGate {
     private(set) var waitNanoseconds: Int64 = 0
 
     /// - Parameters:
-    ///   - version: From this version of the request on a client understands being refused; older ones only wait.
-    ///   - validateOnly: Nothing is changed, so nothing is counted.
+    ///   - version: The first request version whose clients understand a refusal. Older clients are only throttled.
+    ///   - validateOnly: If true, nothing is counted.
     init(_ context: RequestContext, strictFrom version: Int16, validateOnly: Bool = false, at now: Instant) {
         rate = validateOnly ? nil : context.rates?.mutation
         isStrict = context.version >= version
         self.now = now
     }
 
-    /// Whether one topic's change may go on; it does when the quota was not used up before it.
+    /// Whether one topic's change may proceed. It may if the quota was not already used up.
     mutating func admits(_ partitionCount: Int) -> Bool {
         guard let rate else { return true }
         waitNanoseconds = max(waitNanoseconds, rate.waitNanoseconds(at: now))
@@ -30,12 +30,12 @@ struct MutationGate {
         return true
     }
 
-    /// With the error code of a topic that was not let through.
+    /// The error message for a topic that exceeds the quota.
     static let refusal = "the quota of partitions created and deleted is used up: retry after the throttle time"
 }
 
 extension NewTopic {
-    /// Partitions that a mutation quota counts; what the request leaves open is the default.
+    /// The number of partitions that the mutation quota counts, using the default if the request gives none.
     func countedPartitions(_ settings: BrokerSettings) -> Int {
         if !assignment.isEmpty { return assignment.count }
         return partitionCount > 0 ? Int(partitionCount) : settings[.numPartitions]
@@ -43,7 +43,7 @@ extension NewTopic {
 }
 
 extension MetadataImage {
-    /// 0 for a topic that is not there.
+    /// The number of partitions of a topic, or 0 if it does not exist.
     func partitionCount(of topic: TopicReference) -> Int {
         switch topic {
         case .name(let name): self.topic(named: name)?.partitions.count ?? 0

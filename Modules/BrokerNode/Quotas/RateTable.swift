@@ -17,7 +17,7 @@ struct QuotaWindows: Sendable {
     init(_ settings: BrokerSettings) {
         let second: Int64 = 1_000_000_000
         let window = Int64(settings[.quotaWindowSeconds]) * second
-        // Kafka's rate is over the full windows at least, and the current one is not full.
+        // Kafka measures the rate over the complete windows at least, and the current window is incomplete.
         burstNanoseconds = window * Int64(settings[.quotaWindowCount] - 1)
         requestWaitNanosecondsMax = window
         // The bucket of KIP-599 holds all of its windows.
@@ -31,7 +31,7 @@ struct QuotaWindows: Sendable {
             RateLimit(perSecond: quota, burstNanoseconds: burstNanoseconds)
         case .requestPercentage:
             RateLimit(
-                // Of a second's nanoseconds, a hundredth for each percent: the least quota there is gives no 0.
+                // One percent is 10 ms per second. Multiplying keeps the smallest quota from becoming 0.
                 perSecond: quota * 10_000_000, burstNanoseconds: burstNanoseconds,
                 waitNanosecondsMax: requestWaitNanosecondsMax)
         case .controllerMutationRate: RateLimit(perSecond: quota, burstNanoseconds: mutationBurstNanoseconds)
@@ -40,13 +40,13 @@ struct QuotaWindows: Sendable {
     }
 }
 
-/// The rates of a broker, found by who shares them.
+/// The quota usage of a broker's clients, keyed by the entity that shares each quota.
 ///
-/// A lock, because clients of one quota are on any shard; it is taken when a connection names a client id for the first
-/// time and when quotas change, never for a request.
+/// It needs a lock because the clients of one quota may be on any shard. The lock is taken when a connection first uses
+/// a client id and when quotas change, not for every request.
 final class RateTable: Sendable {
-    /// Rates remembered at once. When there are more, those used up longest ago are forgotten, an eighth at a time;
-    /// connections keep the rate they have.
+    /// The most rates that are kept. Beyond that, the eighth that has been idle longest is evicted. Connections keep
+    /// the rates that they already hold.
     static let countMax = 16_384
 
     struct Name: Hashable {
@@ -58,7 +58,7 @@ final class RateTable: Sendable {
 
     var count: Int { rates.withLock { $0.count } }
 
-    /// The rate that `match` comes to; what is owed under another limit is carried over.
+    /// The shared rate for `match`. If the limit has changed, the debt under the old limit is carried over.
     func rate(_ key: QuotaKey, _ match: QuotaMatch, _ windows: QuotaWindows, at now: Instant) -> SharedRate {
         let limit = windows.limit(key, match.limit)
         let name = Name(key: key, sharers: match.sharers)
@@ -73,7 +73,7 @@ final class RateTable: Sendable {
         }
     }
 
-    /// Forgets an eighth of the rates, those first whose users owe the least and have owed nothing for the longest.
+    /// Evicts the eighth of the rates with the earliest `paidUntil`.
     private static func forget(_ rates: inout [Name: SharedRate]) {
         let oldest = rates.sorted { $0.value.paidUntil < $1.value.paidUntil }.prefix(countMax / 8)
         for (name, _) in oldest { rates[name] = nil }
@@ -94,7 +94,7 @@ extension BrokerShard {
         return isFree ? nil : rates
     }
 
-    /// Takes quotas that changed to the connections that wait; all others notice with their next request.
+    /// Applies changed quotas to the muted connections. The others pick them up with their next request.
     func quotasChanged() {
         quotaGeneration += 1
         hasQuotas = image.quotas().contains { $0.entity.address == nil }
@@ -102,7 +102,7 @@ extension BrokerShard {
         limitAddresses()
     }
 
-    /// Tells what takes connections in how often addresses may come.
+    /// Gives the listener the connection rate quotas for each address.
     func limitAddresses() {
         guard let listener else { return }
         let key = QuotaKey.connectionCreationRate

@@ -4,10 +4,10 @@ internal import Governance
 internal import Primitives
 internal import Synchronization
 
-/// What the clients that share one quota have used, on all shards of the broker together.
+/// The usage of the clients that share one quota, across all shards of the broker.
 ///
-/// One word of memory, moved on by compare and exchange: the only thing that shards share on the data path, and only
-/// for clients that have a quota.
+/// It is a single word updated by compare-and-exchange. This is the only memory that shards share on the data path, and
+/// only for clients that have a quota.
 final class SharedRate: Sendable {
     let limit: RateLimit
     private let paidUntilNanoseconds: Atomic<Int64>
@@ -19,7 +19,7 @@ final class SharedRate: Sendable {
 
     var paidUntil: Instant { Instant(nanoseconds: paidUntilNanoseconds.load(ordering: .relaxed)) }
 
-    /// Charges `amount` and says how long whoever used it has to wait.
+    /// Charges `amount` and returns the client's throttle time in nanoseconds.
     @discardableResult
     func use(_ amount: Double, at now: Instant) -> Int64 {
         var known = paidUntil
@@ -35,7 +35,7 @@ final class SharedRate: Sendable {
     func waitNanoseconds(at now: Instant) -> Int64 { limit.waitNanoseconds(of: paidUntil, at: now) }
 }
 
-/// The quotas that apply to one client; nil: none of that kind.
+/// The quotas that apply to one client. A nil rate means that it has no quota of that kind.
 final class ClientRates: Sendable {
     let produce: SharedRate?
     let fetch: SharedRate?

@@ -7,11 +7,11 @@ internal import Primitives
 internal import StorageEngine
 internal import WireProtocol
 
-/// What a replica that comes back from a crash does before it leads: it asks the others what they have.
+/// Brings a replica that returns from a crash up to date with the other replicas before it leads.
 ///
-/// It is elected because no member of the in-sync set is left that went on without it, as after a crash of all. All that was
-/// acknowledged is on the disk of each of them, unless that disk has lost it. Who has most has all of it, so this one takes
-/// what it lacks from there; a follower that it would otherwise cut never loses the only copy.
+/// Such a replica is elected only if no in-sync replica kept running without it, for example after all of them crashed.
+/// Each of them has every acknowledged record unless its disk lost some, so the longest log has them all. This replica
+/// copies what it lacks from that log, and therefore never truncates the only copy on a follower.
 /// - SeeAlso: docs/decisions/0016-repair.md
 final class CatchUpDriver {
     private static let retryMilliseconds: Int64 = 100
@@ -25,7 +25,7 @@ final class CatchUpDriver {
         /// Peers that have been asked and have not answered.
         var asked: Set<NodeID> = []
         var retry: TimerID?
-        /// Since when damage is waited for that a peer may mend.
+        /// When the round began to wait for the repair of damage that a peer may be able to mend.
         var mendingSince: Instant?
 
         init(_ partition: Partition, _ catchUp: CatchUpPlan) {
@@ -34,18 +34,18 @@ final class CatchUpDriver {
         }
     }
 
-    /// Questions under way to one peer. A connection takes 256 calls, and others need some.
+    /// The most requests in flight to one peer. A connection allows 256 calls, and other work needs some of them.
     private static let questionCountMax = 128
 
     private unowned let shard: BrokerShard
     private var rounds: [PartitionID: Round] = [:]
     private var questionCounts: [NodeID: Int] = [:]
-    /// Those whose question to a peer waits for the answers to others.
+    /// The rounds that wait to ask a peer because it has `questionCountMax` requests in flight.
     private var queues: [NodeID: Deque<Round>] = [:]
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// Catches up with the other replicas; then the partition is led, if it still should be.
+    /// Catches up with the other replicas, and then leads the partition if the metadata still says so.
     func begin(_ partition: Partition) {
         guard rounds[partition.id]?.partition !== partition else { return }
         let image = shard.image.partition(partition.id)
@@ -58,7 +58,7 @@ final class CatchUpDriver {
         proceed(round)
     }
 
-    /// Another leader was named, or the partition is gone.
+    /// Stops catching up, because another leader was elected or the partition is gone.
     func forget(_ id: PartitionID) { rounds[id] = nil }
 
     private func isUnderWay(_ round: Round) -> Bool {
@@ -69,7 +69,7 @@ final class CatchUpDriver {
         return false
     }
 
-    /// Does what comes next, unless records are being taken over.
+    /// Performs the next step of the plan, unless a copy is in progress.
     private func proceed(_ round: Round) {
         guard isUnderWay(round), round.catchUp.source == nil else { return }
         shard.note(diskRefuses: false, round.partition.id)
@@ -117,11 +117,11 @@ final class CatchUpDriver {
         }
     }
 
-    // MARK: Taking over
+    // MARK: Copying
 
     private func copyRecords(_ round: Round, from peer: NodeID, upTo end: Offset) {
         do throws(LogFault) {
-            // The peer has all that this log claims: what cannot be proven here is taken from there.
+            // The peer has everything that this log claims to have, so unprovable records are copied from it.
             try shard.cutUnprovable(round.partition)
         } catch {
             shard.noteFault(error)
@@ -134,7 +134,7 @@ final class CatchUpDriver {
         compare(round, with: peer, upTo: end)
     }
 
-    /// The peer has to have the last record of this log: then all before is the same, and what follows belongs here.
+    /// Checks that the peer has this log's last record. If so, the logs match up to there and the rest can be copied.
     private func compare(_ round: Round, with peer: NodeID, upTo end: Offset) {
         let log = round.partition.log
         guard log.writtenOffset > log.logStartOffset else { return copy(round, from: peer, upTo: end) }
@@ -161,8 +161,8 @@ final class CatchUpDriver {
         }
     }
 
-    /// The peer has dropped all that could follow this log, for its age: this one begins where the peer's does, as a follower
-    /// would. Nothing goes here before there is something to take.
+    /// Restarts this log at the peer's log start, as a follower would, because retention on the peer has removed the
+    /// records in between. The local records are discarded only once the peer has supplied new ones.
     private func beginAgain(_ round: Round, at start: Offset, from peer: NodeID, upTo end: Offset) {
         ask(round, peer, start..<end, byteCountMax: Self.pieceByteCountMax) { [self] bytes in
             do throws(LogFault) {
@@ -188,12 +188,12 @@ final class CatchUpDriver {
         }
     }
 
-    /// What became of records that a peer gave.
+    /// The result of appending records from a peer.
     private enum CopyOutcome {
         case taken
-        /// They do not belong here.
+        /// The records do not continue this log.
         case unfit
-        /// This disk could not take them now. The peer still has them, so nobody may lead without.
+        /// The local disk failed to store them. The peer still has them, so this replica must not lead without them.
         case faulty
     }
 
@@ -222,7 +222,7 @@ final class CatchUpDriver {
         later(round, body)
     }
 
-    /// Goes on after a pause, unless the partition is not to be led any more.
+    /// Runs `body` after a pause, unless the catch-up has been cancelled.
     private func later(_ round: Round, _ body: @escaping () -> Void) {
         shard.schedule(afterMilliseconds: Self.retryMilliseconds) { [weak self, weak round] in
             if let self, let round, isUnderWay(round) { body() }
@@ -269,7 +269,7 @@ final class CatchUpDriver {
 
     private func lead(_ round: Round) {
         let partition = round.partition
-        // Who answers meanwhile may have more.
+        // Check the plan again after the pause, since a peer that answers meanwhile may have more records.
         guard !awaitsMending(round) else { return later(round) { [self] in proceed(round) } }
         rounds[partition.id] = nil
         partition.mustAskPeers = false
@@ -277,8 +277,8 @@ final class CatchUpDriver {
         shard.assign(image, to: partition)
     }
 
-    /// Nobody knows who wrote what is damaged. A producer that sends it again would be let in, and have it twice once it is
-    /// mended.
+    /// Whether to delay leading until damage is mended. The producers of the damaged records are unknown, so a retried
+    /// batch would be accepted and become a duplicate after the repair.
     private func awaitsMending(_ round: Round) -> Bool {
         let partition = round.partition
         guard partition.log.damages.contains(where: { round.catchUp.isPassed($0.offsets.upperBound) }) else {
@@ -294,10 +294,10 @@ final class CatchUpDriver {
 }
 
 extension BrokerShard {
-    /// Cuts damage that no record behind it proves to have been durable, or behind which nothing is left: another replica
-    /// has what was there.
+    /// Truncates the log at damage that no later record proves to have been durable, or that reaches the log end.
     ///
-    /// For a replica that follows, or is about to take over what a peer has; never for one that may have the only copy.
+    /// Call this only on a follower, or on a replica that is about to copy from a peer. Never call it on a replica that
+    /// may have the only copy.
     func cutUnprovable(_ partition: Partition) throws(LogFault) {
         let log = partition.log
         let holes = log.damages.filter {
@@ -307,7 +307,7 @@ extension BrokerShard {
         let cut = max(hole, log.logStartOffset)
         try partition.withLog { log throws(LogFault) in try log.truncateDiscarding(from: cut, on: disk) }
         partition.discarded()
-        // Others may have acknowledged what is gone: it has to come back before this one leads.
+        // The truncated records may have been acknowledged, so they must be recovered before this replica leads.
         partition.mustAskPeers = true
         if partition.log.damages.isEmpty { partition.isDoubtful = false }
         logger.notice("\(partition.folder): cut back to \(cut), as another replica has what follows")

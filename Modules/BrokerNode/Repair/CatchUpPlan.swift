@@ -3,36 +3,36 @@
 package import Primitives
 package import WireProtocol
 
-/// What a replica that comes back from a crash does next, before it leads: whom it waits for, and whose records it takes.
+/// Decides which peers a replica waits for, and which it copies from, before it leads after a crash.
 ///
-/// Facts go in, steps come out; `CatchUpDriver` asks and copies.
+/// It does no I/O. `CatchUpDriver` carries out its steps.
 /// - SeeAlso: docs/decisions/0016-repair.md
 package struct CatchUpPlan: Sendable {
     package enum Step: Equatable, Sendable {
-        /// Ask these where their logs end. Who does not answer is waited for until its time is up.
+        /// Ask these peers where their logs end. A silent peer is waited for until its timeout.
         case ask([NodeID])
-        /// Take over what this one has up to an offset, exclusive. No other step comes until that has ended.
+        /// Copy from this peer up to an offset, exclusive. There is no other step until the copy has ended.
         case copy(NodeID, upTo: Offset)
         case lead
     }
 
-    /// How long a replica is waited for that metadata knows to have all that was committed: it may be starting as well, and
-    /// has a whole log to look through.
+    /// How long to wait for a replica that, according to the metadata, has every committed record. It may be starting
+    /// as well, with a whole log to recover.
     package static let memberTimeoutMilliseconds: Int64 = 30_000
-    /// How long one is waited for that may have been left behind.
+    /// How long to wait for a replica that may be out of sync.
     package static let otherTimeoutMilliseconds: Int64 = 3_000
 
     private let peers: [NodeID]
     private let members: [NodeID]
     private var ends: [NodeID: ReplicaLogEnd] = [:]
-    /// They have given all that they had, or cannot.
+    /// The peers that have supplied all they had, or cannot supply it.
     private var finished: [NodeID] = []
     private var since: Instant
-    /// How often each did not give what it said it had.
+    /// How often each peer stopped answering during a copy.
     private var lossCounts: [NodeID: Int] = [:]
-    /// What cannot be proven here was given up for what a peer has.
+    /// Whether a copy has finished, which has replaced this log's unprovable records with a peer's.
     private var hasTaken = false
-    /// Whom records are being taken from.
+    /// The peer that records are being copied from.
     package private(set) var source: NodeID?
 
     /// - Parameters:
@@ -42,7 +42,7 @@ package struct CatchUpPlan: Sendable {
         (self.peers, self.members, since) = (peers, members, now)
     }
 
-    /// - Precondition: nothing is being taken.
+    /// - Precondition: No copy is in progress.
     package mutating func step(own: ReplicaLogEnd, hasDamage: Bool, at now: Instant) -> Step {
         precondition(source == nil, "a step while records of \(source ?? .none) are taken")
         let silent = peers.filter { peer in
@@ -52,16 +52,16 @@ package struct CatchUpPlan: Sendable {
             return now < since.advanced(byMilliseconds: timeout)
         }
         guard silent.isEmpty else { return .ask(silent) }
-        // Of equals, the one that has failed least: a disk may answer everything but the piece that is needed.
+        // Among equal logs, prefer the peer that has failed least: its disk may fail only on the needed piece.
         let best = peers.filter { !finished.contains($0) }.compactMap { peer in ends[peer].map { (peer, $0) } }
             .max { ($0.1, -lossCounts[$0.0, default: 0]) < ($1.1, -lossCounts[$1.0, default: 0]) }
-        // Of equals, a peer has what a damaged log claims and cannot prove.
+        // A peer with an equal log is worth copying from if this log is damaged.
         guard let (peer, end) = best, end > own || (end == own && hasDamage && !hasTaken) else { return .lead }
         source = peer
         return .copy(peer, upTo: end.logEnd)
     }
 
-    /// Whether a peer has records from there on: it may have what is damaged before.
+    /// Whether some peer's log extends beyond `offset`, so that it may have the damaged records before it.
     package func isPassed(_ offset: Offset) -> Bool { ends.values.contains { $0.logEnd > offset } }
 
     /// A peer said where its log ends.
@@ -69,14 +69,14 @@ package struct CatchUpPlan: Sendable {
         if peer != source { ends[peer] = end }
     }
 
-    /// All that the source had when it was asked was taken over. Who answered meanwhile may have more.
+    /// Notes that the copy from the source is complete. A peer that answered meanwhile may have more.
     package mutating func copyFinished() {
         guard let peer = source else { preconditionFailure("nobody to take from") }
         finished.append(peer)
         (source, hasTaken) = (nil, true)
     }
 
-    /// The source did not answer: it is asked anew where its log ends, and waited for as long as at first.
+    /// Notes that the source stopped answering. It is asked for its log end again, with a fresh timeout.
     package mutating func lost(at now: Instant) {
         guard let peer = source else { preconditionFailure("nobody to lose") }
         ends[peer] = nil
@@ -84,7 +84,7 @@ package struct CatchUpPlan: Sendable {
         (source, since) = (nil, now)
     }
 
-    /// The source has another log, or cannot read its own: who has most of the others is taken.
+    /// Notes that the source has a different log or cannot read its own. The next best peer is used instead.
     package mutating func refused() {
         guard let peer = source else { preconditionFailure("nobody to refuse") }
         finished.append(peer)
@@ -92,7 +92,7 @@ package struct CatchUpPlan: Sendable {
     }
 }
 
-/// How far a replica's log goes. The greater one has all that was ever committed that the other has, if both were in sync.
+/// The end of a replica's log. Of two replicas that were in sync, the greater has every committed record of the other.
 package struct ReplicaLogEnd: Comparable, Sendable {
     package let latestEpoch: LeaderEpoch
     package let logEnd: Offset

@@ -6,7 +6,7 @@ internal import StorageEngine
 internal import Transport
 package import WireProtocol
 
-/// The giver's end of `Replicas.fetchLog`: finds the partition's shard and answers from its log.
+/// The server side of `Replicas.fetchLog`. It finds the partition's shard and answers from its log.
 enum FetchLogCall {
     /// - Precondition: the loop of the call is one of the shards'.
     static func begin(_ call: RPCCall, shards: ShardSet) {
@@ -38,9 +38,10 @@ extension BrokerShard {
     /// Most bytes in one answer, a first batch that is larger excepted.
     static let fetchLogByteCountMax = 4 << 20
 
-    /// Gives batches of a log as they lie there, each one checked: what is damaged here mends nothing elsewhere.
+    /// Returns batches as they are stored. Each is verified first, so that damage does not spread to other replicas.
     ///
-    /// Any replica answers, whatever its role: offset and leader epoch name one record in all logs.
+    /// Any replica may answer, whatever its role, because an offset and a leader epoch identify the same record in
+    /// every log.
     func fetchLog(
         _ request: Replicas.FetchLogRequest, of partition: Partition?, reply: @escaping (ReplicaAnswerBytes) -> Void
     ) {
@@ -87,25 +88,25 @@ extension ReadRefusal {
     }
 }
 
-/// Whole batches, one after the other, as another broker or the own log gave them.
+/// Consecutive whole batches, from another broker or from the local log.
 package struct BatchRun: Sendable {
     package let bytes: SharedBytes
 
     package init(_ bytes: SharedBytes) { self.bytes = bytes }
 
-    /// Header of the first batch; nil when there is none that reads.
+    /// The header of the first batch, or nil if it cannot be parsed.
     package var first: BatchHeader? {
         do throws(DecodeError) { return try BatchHeader(parsing: bytes) } catch { return nil }
     }
 
-    /// Whether the first batch holds the last record of a log that ends at `end` in `epoch`. Where compaction took that record
-    /// away, what stands for it may reach beyond the end.
+    /// Whether the first batch holds the last record of a log that ends at `end` in `epoch`. If compaction removed that
+    /// record, the filler batch that replaces it may extend beyond `end`.
     package func beginsWithEnd(of epoch: LeaderEpoch, at end: Offset) -> Bool {
         guard let first, first.partitionLeaderEpoch == epoch else { return false }
         return first.nextOffset == end || first.isFiller && first.baseOffset < end && first.nextOffset > end
     }
 
-    /// Offset after the last batch that reads.
+    /// The offset after the last batch that can be parsed.
     package var nextOffset: Offset? {
         var next: Offset?
         walk { header, _ in

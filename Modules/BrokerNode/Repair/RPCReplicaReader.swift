@@ -4,7 +4,7 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// Asks over the framed RPC: a connection for each broker, for as long as something is asked of it.
+/// Reads from other replicas over the framed RPC. It keeps a connection to a broker while requests are in flight.
 final class RPCReplicaReader: ReplicaReader {
     private struct Peer {
         let address: NetworkAddress
@@ -28,7 +28,7 @@ final class RPCReplicaReader: ReplicaReader {
         withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
     ) {
         let client = client(of: broker, at: NetworkAddress(host: host, port: port))
-        // Not before this has returned, however early the call fails.
+        // Defer the call, so that `done` never runs before this function returns.
         loop.schedule(afterMilliseconds: 0) { [self] in
             _ = client.openRaw(Replicas.fetchLog, Payload(request), deadlineMilliseconds: milliseconds) {
                 [weak self] event in

@@ -4,11 +4,11 @@ package import Primitives
 internal import RecordBatch
 package import StorageEngine
 
-/// The repair of one damaged range: which replica is asked for what, and what its answers mean.
+/// Plans the repair of one damaged range: which replica to ask for what, and what to do with its answers.
 ///
-/// A replica is believed when it has the record behind the damage in the epoch in which it stands here: by log matching
-/// all that lies before is then the same in both logs. Where nothing follows the damage nobody can prove what was there;
-/// that is for replication, which begins at the damage again.
+/// A replica is trusted if it has the first record after the damage, in the same epoch as here. By the log matching
+/// property, the two logs are then identical up to that record. Damage at the end of the log has no such proof and is
+/// left to replication, which resumes from the damage.
 /// - SeeAlso: docs/decisions/0016-repair.md
 package struct RangeRepair: Sendable {
     package enum Step: Equatable, Sendable {
@@ -21,31 +21,31 @@ package struct RangeRepair: Sendable {
 
     package enum Outcome: Equatable, Sendable {
         case mended
-        /// Nobody has the records as they lay here.
+        /// No replica has the records in the form in which they were stored here.
         case exhausted(leader: LeaderCopy)
     }
 
     /// What the leader has where the damage is.
     package enum LeaderCopy: Equatable, Sendable {
-        /// It did not say, has another history, or is this replica.
+        /// The leader did not answer, has a different history, or is this replica.
         case unknown
-        /// Damage as well, or nothing.
+        /// The leader's copy is damaged too, or absent.
         case missing
-        /// The same records, but compacted otherwise: they do not fill the place of the damage.
+        /// The leader has the same records, but compacted differently, so they do not fit the damaged range.
         case recut
     }
 
     package enum Answer: Sendable {
         case given(SharedBytes)
-        /// Its log does not have them.
+        /// The peer's log does not have the records.
         case outOfRange
-        /// They are damaged there too.
+        /// The peer's copy is damaged too.
         case damaged
-        /// No answer in time, or one that it cannot give at present.
+        /// The peer did not answer in time, or cannot serve the request now.
         case silent
     }
 
-    /// The record behind the damage.
+    /// The first record after the damage.
     package struct Witness: Equatable, Sendable {
         package let offset: Offset
         package let epoch: LeaderEpoch
@@ -56,7 +56,7 @@ package struct RangeRepair: Sendable {
         }
     }
 
-    /// Bytes asked for at once: what a mend holds up the shard with.
+    /// The most bytes requested at once, which bounds how long one mend holds up the shard.
     package static let pieceByteCountMax: Int32 = 1 << 20
 
     package private(set) var damage: LogDamage
@@ -80,7 +80,7 @@ package struct RangeRepair: Sendable {
         prove()
     }
 
-    /// Whom to ask: the leader first, then who is in sync, then the others, which may have had the records for long.
+    /// The peers in the order to ask them: the leader, the in-sync replicas, then the rest, which may have old records.
     package static func peers(of node: NodeID, replicas: [NodeID], inSync: [NodeID], leader: NodeID) -> [NodeID] {
         let others = replicas.filter { $0 != node }
         let members = others.filter { inSync.contains($0) }
@@ -88,7 +88,7 @@ package struct RangeRepair: Sendable {
         return ordered.enumerated().filter { !ordered[..<$0.offset].contains($0.element) }.map(\.element)
     }
 
-    /// Takes the answer to the last `.ask`.
+    /// Handles the answer to the last `.ask`.
     package mutating func answered(_ answer: Answer) {
         guard case .ask = step else { preconditionFailure("an answer to \(step)") }
         switch answer {
@@ -99,14 +99,14 @@ package struct RangeRepair: Sendable {
         }
     }
 
-    /// Takes what came of the last `.mend`: what is left of the damage, nil when it is mended.
+    /// Handles the result of the last `.mend`. `left` is the remaining damage, or nil if there is none.
     package mutating func mended(left: LogDamage?) {
         guard let left else { return step = .finished(.mended) }
         damage = left
         copy()
     }
 
-    /// The log did not take the batches; `isUnfit`: they do not fill the place of the damage.
+    /// Notes that the log refused the batches. `isUnfit` means that they do not fit the damaged range.
     package mutating func refused(isUnfit: Bool) { nextPeer(leaving: isUnfit ? .recut : .unknown) }
 
     // MARK: Helpers
@@ -142,7 +142,7 @@ package struct RangeRepair: Sendable {
 }
 
 extension BatchRun {
-    /// Whether the first batch is the one behind the damage, or stands for it where compaction took it away.
+    /// Whether the first batch starts with the witness, or is the filler that compaction left in its place.
     fileprivate func beginsWith(_ witness: RangeRepair.Witness) -> Bool {
         guard let first, first.partitionLeaderEpoch == witness.epoch else { return false }
         return first.baseOffset == witness.offset

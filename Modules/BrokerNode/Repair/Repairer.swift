@@ -16,10 +16,10 @@ struct RepairCounters: Sendable {
     var failedCount: UInt64 = 0
 }
 
-/// Mends the damaged logs of a shard with the bytes of other replicas.
+/// Repairs the damaged logs of a shard with bytes from other replicas.
 ///
-/// However damage is found, the partition is enrolled; it stays until its log is whole. A round takes each damaged range
-/// in turn; after one that left damage the next waits, longer each time.
+/// A partition is enrolled whenever damage is found, and stays until its log is whole. A round tries each damaged range
+/// in turn. If damage remains, the next round follows after a pause that grows each time.
 /// - SeeAlso: docs/decisions/0016-repair.md
 package final class Repairer {
     /// Partitions under repair at once: each may hold up the shard for a synchronize.
@@ -34,11 +34,11 @@ package final class Repairer {
         var repair: RangeRepair?
         /// Ranges of this round that are still to be looked at.
         var rest: [LogDamage] = []
-        /// What the leader has of the ranges that the round left.
+        /// The state of the leader's copy for each range that this round could not mend.
         var leaderCopies: [RangeRepair.LeaderCopy] = []
-        /// The leader knows of no damage in its own log: it needs nothing of this one.
+        /// Whether the leader knows of no damage in its own log, and so needs nothing from this one.
         var isLeaderWhole = false
-        /// In which the round began.
+        /// The leader epoch in which the round began.
         var leaderEpoch: LeaderEpoch?
         var pauseMilliseconds = Repairer.pauseMillisecondsMin
         var restsUntil: Instant?
@@ -57,7 +57,7 @@ package final class Repairer {
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    /// Takes up a partition whose log has damage; does nothing for one that is known.
+    /// Schedules the repair of a damaged partition. Enrolling it again does not restart the repair.
     func enroll(_ partition: Partition) {
         let id = partition.id
         if damagedPartitions[id]?.partition !== partition { damagedPartitions[id] = DamagedPartition(partition) }
@@ -66,7 +66,7 @@ package final class Repairer {
         scheduleTurn(afterMilliseconds: 0)
     }
 
-    /// Takes a damaged partition up now, however long it was to rest.
+    /// Repairs a damaged partition now, skipping the pause between rounds.
     func hurry(_ partition: Partition) {
         enroll(partition)
         damagedPartitions[partition.id]?.restsUntil = nil
@@ -172,7 +172,7 @@ package final class Repairer {
         case .finished(.mended): nextRange(of: damaged)
         case .finished(.exhausted(let copy)):
             damaged.leaderCopies.append(copy)
-            // A turn each: where nobody can be asked, thousands of ranges end at once.
+            // Yield to the loop after each range. With no peer to ask, thousands of ranges would end in one turn.
             shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
                 guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
                 nextRange(of: damaged)
@@ -191,7 +191,7 @@ package final class Repairer {
                 return scheduleTurn(afterMilliseconds: 0)
             }
             if case .success(let answer) = answer, peer == shard.image.partition(damaged.partition.id)?.leader {
-                // What it has just met it had not known.
+                // `isWhole` does not yet reflect damage that the leader found during this very read.
                 damaged.isLeaderWhole = answer.response.isWhole && answer.response.outcome != .damaged
             }
             damaged.repair?.answered(RangeRepair.Answer(answer))
@@ -242,7 +242,8 @@ extension RangeRepair.Answer {
 }
 
 extension BrokerShard {
-    /// Asks another replica for batches, wherever the metadata says it answers: one that is fenced has its log as well.
+    /// Asks another replica for batches at its registered address. A fenced broker is asked too, as it still has its
+    /// log.
     func fetchLog(
         of id: PartitionID, from peer: NodeID, _ offsets: Range<Offset>, byteCountMax: Int32,
         withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void

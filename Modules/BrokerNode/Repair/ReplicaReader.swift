@@ -7,7 +7,7 @@ package import WireProtocol
 ///
 /// - SeeAlso: docs/decisions/0016-repair.md
 package protocol ReplicaReader: AnyObject {
-    /// Asks one broker once; `done` is called on the shard, later than this returns, with the answer and its batches.
+    /// Sends one request to a broker. `done` is called on the shard, never before this function returns.
     func fetchLog(
         of broker: NodeID, host: String, port: Int, _ request: Replicas.FetchLogRequest, withinMilliseconds: Int64,
         done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void)

@@ -2,7 +2,7 @@
 
 package import Primitives
 
-/// One pass over the logs of a broker: whose turn it is, and how long to pause so that clients do not notice.
+/// One scrub pass over a broker's logs: which partition is next, and how long to pause to stay within the rate.
 package struct ScrubPass: Sendable {
     /// Partitions that are still to be looked at, the present one first.
     private var rest: ArraySlice<PartitionID>
@@ -34,9 +34,9 @@ package struct ScrubPass: Sendable {
         segment = nil
     }
 
-    /// Takes note of bytes that were read.
+    /// Counts bytes that were read.
     ///
-    /// - Returns: how long to pause before the next ones, in milliseconds.
+    /// - Returns: The milliseconds to pause before the next read.
     package mutating func read(_ byteCount: Int64, bytesPerSecond: Int64) -> Int64 {
         verifiedByteCount += byteCount
         return (byteCount * 1_000 + bytesPerSecond - 1) / bytesPerSecond

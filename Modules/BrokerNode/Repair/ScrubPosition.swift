@@ -10,7 +10,7 @@ package import StorageEngine
 package struct ScrubPosition: Equatable, Sendable {
     /// When the pass that is under way began; `.none` between passes.
     package var passStart = Timestamp.none
-    /// When the last pass began that came to its end; `.none` before the first.
+    /// When the last completed pass began, or `.none` if none has completed.
     package var lastPassStart = Timestamp.none
     /// The last segment that was verified in this pass.
     package var partition: PartitionID?
@@ -61,7 +61,7 @@ package struct ScrubPosition: Equatable, Sendable {
         try reader.finish()
     }
 
-    /// The position of the last start; a fresh one when there is none that reads.
+    /// Loads the stored position, or returns a fresh one if the file is missing or unreadable.
     package static func load(from disk: any Disk) -> ScrubPosition {
         do {
             let file = try disk.open(path, .read)

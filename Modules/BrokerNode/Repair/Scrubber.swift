@@ -9,26 +9,27 @@ internal import Transport
 
 /// What the scrubber has done and still has to do.
 struct ScrubNumbers: Sendable {
-    /// Since the start of the process.
+    /// The bytes verified since the process started.
     var verifiedByteCount: Int64 = 0
-    /// Of the pass that is under way, as its beginning counted them.
+    /// The bytes left in the current pass, based on the log sizes at its start.
     var pendingByteCount: Int64 = 0
-    /// When the last pass that came to its end began: no byte that was there then was verified before. `.none`: never.
+    /// When the last completed pass began, or `.none`. Every byte stored before then has been verified since.
     var lastPassStart = Timestamp.none
-    /// Since when this process scrubs.
+    /// When this process began scrubbing.
     var since = Timestamp.none
     /// Segments that could not be read to their end.
     var faultCount: Int64 = 0
 }
 
-/// Reads all logs of a broker again and again, slowly, and tells their shards what does not check.
+/// Slowly and repeatedly reads all logs of a broker, and reports damage to the shards that own them.
 ///
-/// Runs on a thread of its own with a disk of its own, so that no shard waits for it; a segment is verified as a value, and
-/// its shard takes note of the result. The pass goes on where it was when the broker is started again.
+/// It has its own thread and `Disk`, so no shard waits for it. It verifies a segment through a `SegmentScrub` value and
+/// hands the result to the shard. After a restart, the pass resumes where it stopped.
 /// - SeeAlso: docs/decisions/0016-repair.md
 final class Scrubber: @unchecked Sendable {
-    // Proof of @unchecked: `numbers` is a mutex, the `let`s are immutable; the rest is touched on `loop` only.
-    /// Bytes between two pauses.
+    // Proof of @unchecked: `numbers` is a mutex, the `let`s are immutable, and the rest is touched on `loop` only.
+
+    /// The bytes verified between two pauses.
     private static let stepByteCount = 256 << 10
     private static let storeMilliseconds: Int64 = 10_000
 
@@ -49,7 +50,7 @@ final class Scrubber: @unchecked Sendable {
     private let hasBeenStopped = Mutex(false)
     /// A shard has been asked and has not answered.
     private var isAsking = false
-    /// What is left to do when it answers.
+    /// The rest of `stop`, which runs when that shard answers.
     private var finish: (() -> Void)?
     /// The shard of each partition of the pass.
     private var owners: [PartitionID: Int] = [:]
@@ -68,7 +69,7 @@ final class Scrubber: @unchecked Sendable {
 
     func start() { loop.execute { [self] in beginWhenDue() } }
 
-    /// Returns when nothing of it touches a shard or the disk any more; at once when it was called before.
+    /// Returns once the scrubber no longer uses any shard or the disk. A second call returns at once.
     func stop() async {
         guard
             hasBeenStopped.withLock({ been in
@@ -112,7 +113,7 @@ final class Scrubber: @unchecked Sendable {
         guard !isStopped else { return }
         let began = position.passStart != .none ? .none : position.lastPassStart
         let wait = began == .none ? 0 : began.rawValue + intervalMilliseconds - loop.wallClock.rawValue
-        // A wall clock that jumped must not put the next pass off for ever.
+        // A jump of the wall clock must not postpone the next pass indefinitely.
         let pause = min(max(0, wait), intervalMilliseconds)
         loop.schedule(afterMilliseconds: pause) { [self] in
             owners = [:]
@@ -180,7 +181,7 @@ final class Scrubber: @unchecked Sendable {
         do throws(DiskFault) {
             try scrub.verifyNext(byteCountMax: Self.stepByteCount, on: disk)
         } catch {
-            // Retention may have taken the file away; anything else is told.
+            // A missing file (ENOENT) was removed by retention. Any other error is reported.
             if error.errno != 2 {
                 numbers.withLock { $0.faultCount += 1 }
                 log.error(

@@ -5,15 +5,15 @@ internal import Replication
 internal import StorageEngine
 internal import WireProtocol
 
-// What the replicas' cores say, as it stands in the frames of `Replicas.push`.
+// Conversions between the types of the replication core and the frames of `Replicas.push`.
 
-/// A frame to a follower as it is put together.
+/// Builds a frame for a follower.
 struct AppendFrameBuilder {
     private var frame = Replicas.AppendFrame()
     private var runs: [SharedBytes] = []
     /// Record bytes so far.
     private(set) var byteCount = 0
-    /// Orders to drop records so far.
+    /// The number of truncation orders so far.
     private(set) var discardCount = 0
 
     var isEmpty: Bool { frame.partitions.isEmpty }
@@ -35,7 +35,7 @@ struct ReceivedAppend: Sendable {
     let header: AppendHeader
     let batches: SharedBytes
 
-    /// - Throws: when the message or its byte counts do not read.
+    /// - Throws: If the message is malformed or its byte counts do not match the attachment.
     static func decode(_ payload: Payload) throws(DecodeError) -> [ReceivedAppend] {
         let frame: Replicas.AppendFrame = try payload.decoded()
         let runs = try frame.batches(in: payload.attachment)
@@ -62,7 +62,7 @@ extension Offset {
 /// What a follower says about one partition.
 struct ReplicaAnswer: Sendable {
     let partition: PartitionID
-    /// Of the append that is answered.
+    /// The leader epoch of the append being answered.
     let leaderEpoch: LeaderEpoch
     let answer: AppendAnswer
 }
@@ -122,11 +122,11 @@ extension Replicas.AppendFrameReply {
         partitions = answers.map(Replicas.PartitionAnswer.init)
     }
 
-    /// What was said of each partition.
+    /// The follower's answer for each partition.
     var answers: [ReplicaAnswer] { partitions.map(ReplicaAnswer.init) }
 }
 
-/// A broker's registration as it travels.
+/// A broker epoch as it is sent on the wire.
 typealias BrokerEpochNumber = Int64
 
 extension Replicas.PartitionAnswer {

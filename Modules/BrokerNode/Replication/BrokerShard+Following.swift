@@ -8,8 +8,8 @@ internal import StorageEngine
 internal import WireProtocol
 
 extension BrokerShard {
-    /// Takes a leader's frame, wherever its partitions live on this broker; `reply` gets what became of each, when all that
-    /// was appended is durable.
+    /// Applies a leader's frame on the shards that own its partitions. `reply` gets the answer for each partition once
+    /// everything appended is durable.
     func follow(_ appends: [ReceivedAppend], reply: @escaping ([ReplicaAnswer]) -> Void) {
         let items = appends.map { (id: Optional($0.partition), item: $0) }
         askPartitions(
@@ -27,8 +27,8 @@ extension BrokerShard {
             }, then: reply)
     }
 
-    /// Carries out one order a turn of the loop: each waits for several synchronizes, and a broker that returns with an empty
-    /// disk gets one for every partition.
+    /// Runs one truncation per turn of the loop. Each waits for several synchronizes, and a broker that returns with an
+    /// empty disk gets one for every partition.
     private func discardInTurn(_ body: @escaping () -> Void) {
         discards.append(body)
         if discards.count == 1 { discardSoon() }
@@ -56,15 +56,15 @@ extension BrokerShard {
                 "\(partition.folder): another broker claims to lead in epoch \(epoch)", limitedBy: "two leaders")
             return reply(.failed)
         }
-        // A full disk has what it has, and can say so.
+        // With a full disk, the follower can still report the state of its log.
         let needsSpace = !append.batches.isEmpty || append.header.order.dropsRecords
         guard directory == .healthy || directory == .full && !needsSpace else { return reply(.failed) }
         let reply = replicator.answering(append, in: partition, reply)
         do throws(LogFault) {
             try cutUnprovable(partition)
             try giveUpUnmendable(partition, in: epoch)
-            // Whether what is damaged belongs there at all, comparing tells: another history is cut with its damage. Only
-            // a whole log counts as in sync.
+            // Only an undamaged log counts as in sync, so appends are refused. Comparisons are still answered: if the
+            // damage lies in a divergent part of the log, truncation removes it.
             if partition.isDoubtful, !partition.log.damages.isEmpty, append.header.order == .append {
                 return reply(.failed)
             }
@@ -86,7 +86,8 @@ extension BrokerShard {
         }
     }
 
-    /// Begins a log anew that no other replica can mend, unless the cluster counts on it: then an operator decides.
+    /// Empties a log that no other replica can repair, so that it is copied again. If this replica is in sync or
+    /// eligible to lead, the decision is left to an operator.
     private func giveUpUnmendable(_ partition: Partition, in epoch: LeaderEpoch) throws(LogFault) {
         guard partition.unmendableIn == epoch, !partition.log.damages.isEmpty,
             let known = image.partition(partition.id), known.leaderEpoch == epoch,
@@ -101,7 +102,7 @@ extension BrokerShard {
             "\(partition.folder): copied anew, as the leader has compacted what is damaged here and cannot mend it")
     }
 
-    /// Only a log without damage accepts anything.
+    /// Wraps `reply` so that an acceptance becomes a failure while the log has damage.
     private static func acceptingWhole(
         _ partition: Partition, _ reply: @escaping (AppendAnswer) -> Void
     ) -> (AppendAnswer) -> Void {

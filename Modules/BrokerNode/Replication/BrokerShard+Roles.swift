@@ -8,13 +8,13 @@ internal import StorageEngine
 internal import Transactions
 
 extension BrokerShard {
-    /// Whether the cluster knows this start of the broker. Before, the metadata still speaks of the start before it, which
-    /// may have had records that this one lost: leading in its epoch would give two histories to one epoch.
+    /// Whether the metadata has this incarnation of the broker. Until then it describes the previous one, which may
+    /// have had records that this one lost. Leading in the old epoch would give that epoch two histories.
     var isRegistered: Bool { image.broker(node.id)?.incarnation == node.incarnation }
 
     /// Takes the role that the metadata gives to a replica of this shard.
     func assign(_ image: PartitionImage, to partition: Partition) {
-        // A leader's frame may have told of a later epoch than the metadata that has come so far.
+        // A leader's frame may have brought a later epoch than the metadata has so far.
         guard image.leaderEpoch >= partition.leaderEpoch else { return }
         if image.leader == node.id, isRegistered {
             if partition.isLeader, partition.leaderEpoch == image.leaderEpoch {
@@ -29,18 +29,18 @@ extension BrokerShard {
 
     private func lead(_ partition: Partition, _ image: PartitionImage) {
         let isUnclean = self.image.losses(of: partition.id).contains { $0.leaderEpoch == image.leaderEpoch }
-        // Nobody compared the logs before the order: another replica that lives may have more.
+        // An unclean election does not compare logs, so another live replica may have more records.
         if isUnclean, !partition.isLeader, partition.uncleanEpoch < image.leaderEpoch {
             (partition.mustAskPeers, partition.uncleanEpoch) = (true, image.leaderEpoch)
         }
         guard !partition.mustAskPeers || image.replicas.count == 1 else {
-            // From now on an earlier leader has nothing to say here.
+            // Move to the new epoch now, so that earlier leaders are fenced.
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
             return catchUpDriver.begin(partition)
         }
-        // Nobody was there to be asked, or all have been.
+        // Either there is no other replica to ask, or all have been asked.
         partition.mustAskPeers = false
-        // Records of a later leader were taken over: the metadata of this broker is behind.
+        // The log has records from a later leader, so this broker's metadata is stale.
         guard partition.log.latestEpoch <= image.leaderEpoch else { return }
         stopLeading(partition, because: .notLeader)
         var replication = ReplicationSettings()
@@ -52,13 +52,13 @@ extension BrokerShard {
         if assignment.awaitsConfirmation { replicator.consider(partition) }
         replicator.metrics.leadershipCount += 1
         if isUnclean { replicator.metrics.uncleanLeadershipCount += 1 }
-        // Nobody has asked yet, but the high watermark is not known before what is here is durable.
+        // No request waits yet, but the high watermark is not known until the log is durable.
         markAwaited(partition)
         coordinate(partition)
         lossReports.becomeDue()
     }
 
-    /// Tells a leader of other replicas, members or settings in the same epoch.
+    /// Updates a leader whose replicas, in-sync set or settings changed within the same epoch.
     func reassign(_ partition: Partition, _ image: PartitionImage) {
         let assignment = partition.assignment(image, ineligible: ineligible(among: image.replicas))
         let now = now
@@ -78,7 +78,7 @@ extension BrokerShard {
         replicas.filter { id in image.broker(id).map { $0.isFenced || $0.isInControlledShutdown } ?? true }
     }
 
-    /// Brokers came, went or were fenced: leaders judge their followers anew.
+    /// Re-evaluates the followers of partitions led here after these brokers joined, left or were fenced.
     func reassignLed(with brokers: Set<NodeID>) {
         for partition in partitions.values {
             guard let leader = partition.leader, leader.assignment.replicas.contains(where: brokers.contains),
@@ -88,14 +88,14 @@ extension BrokerShard {
         }
     }
 
-    /// Serves the followers' part in an epoch, whoever leads it.
+    /// Makes the partition a follower in `epoch`, even if the new leader is not known yet.
     func follow(_ partition: Partition, in epoch: LeaderEpoch) {
         stopLeading(partition, because: .notLeader)
         catchUpDriver.forget(partition.id)
         partition.follow(in: epoch)
     }
 
-    /// Ends what a leader does: answers who waits, and lets groups and transactions go.
+    /// Ends leadership: fails the pending requests and stops the partition's coordinator or loss ledger, if it has one.
     func stopLeading(_ partition: Partition, because failure: ProduceFailure) {
         replicator.forget(partition.id)
         if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.stop() }
@@ -107,7 +107,7 @@ extension BrokerShard {
         partition.wakeWatchers()
     }
 
-    /// Who leads a partition of an internal topic keeps what is told in it.
+    /// Starts the coordinator or ledger that the leader of an internal topic's partition runs.
     private func coordinate(_ partition: Partition) {
         switch InternalTopic(rawValue: partition.topic) {
         case .consumerOffsets:

@@ -7,7 +7,7 @@ public import Replication
 public import StorageEngine
 
 extension Partition {
-    /// What the cores of replication ask about the log.
+    /// The state of the log as the replication core needs it.
     var status: ReplicaStatus {
         ReplicaStatus(
             logStart: log.logStartOffset, logEnd: log.logEndOffset, durableEnd: safeOffset, lastEpoch: log.latestEpoch)
@@ -24,7 +24,7 @@ extension Partition {
                 && image.addingReplicas.allSatisfy(image.inSyncReplicas.contains))
     }
 
-    /// Changes what the leader knows, and tells everyone who waits for what that commits; nil when this is no leader.
+    /// Changes the leader state, and notifies the requests whose records that commits. Returns nil on a follower.
     func withLeader<Result>(_ change: (inout LeaderReplica) -> Result) -> Result? {
         guard var replica = takeLeader() else { return nil }
         let result = change(&replica)
@@ -34,9 +34,9 @@ extension Partition {
 }
 
 extension Partition {
-    /// Takes what the leader of the current epoch sent; `reply` is called when it is durable here, or refused.
+    /// Applies an append from the current leader. `reply` is called when it is durable here, or refused.
     ///
-    /// - Parameter mayDiscard: Whether records may be dropped as the decision says; if not, the leader asks again.
+    /// - Parameter mayDiscard: Whether the log may be truncated as decided. If not, the leader tries again later.
     func replicate(
         _ header: AppendHeader, _ batches: SharedBytes, at wall: Timestamp, on disk: any Disk,
         mayDiscard: (FollowerDecision) -> Bool, reply: @escaping (AppendAnswer) -> Void
@@ -55,7 +55,8 @@ extension Partition {
         }
     }
 
-    /// An empty log remembers the epoch of records that are gone. They need not have been this leader's, and its own may be older.
+    /// Resets an empty log that remembers a later epoch than that of the arriving batches. That epoch belonged to
+    /// records that are gone and may not have been part of this leader's history.
     private func forgetStranger(before batches: SharedBytes, on disk: any Disk) throws(LogFault) {
         guard log.logStartOffset == log.logEndOffset, let first = BatchRun(batches).first,
             first.partitionLeaderEpoch < log.latestEpoch
@@ -63,10 +64,10 @@ extension Partition {
         try withLog { log throws(LogFault) in try log.resetDiscarding(to: log.logEndOffset, on: disk) }
     }
 
-    /// A leader's log may begin inside of a batch, which is copied as a whole: an empty log takes it from the batch's own
-    /// beginning, and then moves its start to where the leader's is.
+    /// Handles a leader whose log starts in the middle of a batch. Batches are copied whole, so an empty log restarts
+    /// at the batch's base offset, appends it, and then advances its start to the leader's.
     ///
-    /// - Returns: the offset of the first record that is missing then; nil when the batches cannot be stored.
+    /// - Returns: The offset of the first record that is still missing, or nil if the batches cannot be stored.
     func beginInside(
         _ batches: SharedBytes, at offset: Offset, at wall: Timestamp, on disk: any Disk
     ) throws(LogFault) -> Offset? {
@@ -81,7 +82,7 @@ extension Partition {
         }
     }
 
-    /// Drops what has to go before anything can be appended.
+    /// Performs the truncations that must precede an append, and returns the decision that follows them.
     private func carryOut(
         _ header: AppendHeader, at wall: Timestamp, on disk: any Disk, _ mayDiscard: (FollowerDecision) -> Bool
     ) throws(LogFault) -> FollowerDecision {
@@ -107,7 +108,7 @@ extension Partition {
         }
     }
 
-    /// The leader's records begin there; what is before may go here too.
+    /// Advances the log start to the leader's.
     private func follow(logStart: Offset, at wall: Timestamp, on disk: any Disk) throws(LogFault) {
         let start = min(logStart, log.writtenOffset)
         guard start > log.logStartOffset else { return }

@@ -7,21 +7,21 @@ internal import Replication
 internal import Transport
 package import WireProtocol
 
-/// What the follower's end of a push needs of the stream below it: a call of our own RPC, or the simulator's network.
+/// The stream under a `PushReceiver`: an RPC call, or the simulator's network.
 package protocol PushStream: AnyObject {
-    /// Sends an answer; `done` gets why it could not be, once, when it has left or never will.
+    /// Sends an answer. `done` is called once: with nil when the answer has been sent, or with the error.
     func send(_ reply: Payload, done: @escaping (RPCError?) -> Void)
-    /// Gives the leader back what a frame took of its credit.
+    /// Returns the flow-control credit of a frame to the leader.
     func taken(_ cost: Int)
     func fail(_ error: RPCError)
 }
 
-/// The follower's end of one `Replicas.push` stream: frames in, an answer to each out.
+/// The follower's end of one `Replicas.push` stream. It receives frames and sends an answer to each.
 ///
-/// The credit of a frame goes back to the leader when its answer has left, so what a leader can make this broker hold in
-/// memory is bounded.
+/// A frame's credit goes back to the leader only after its answer has been sent, which bounds the memory that a leader
+/// can make this broker hold.
 package final class PushReceiver {
-    /// Between two looks whether this broker is registered.
+    /// The interval between checks of whether this broker is registered.
     private static let greetingMilliseconds: Int64 = 20
 
     private let stream: any PushStream
@@ -36,7 +36,7 @@ package final class PushReceiver {
         self.shard = shard
     }
 
-    /// Takes the request that opened the stream.
+    /// Handles the request that opened the stream.
     package func begin(_ request: Payload) {
         let opening: Replicas.PushRequest
         do throws(DecodeError) {
@@ -53,8 +53,8 @@ package final class PushReceiver {
         greet()
     }
 
-    /// Tells the leader which registration it talks to, as soon as there is one: the leader names it when it proposes this
-    /// broker for an in-sync set, and one of an earlier start would be refused for ever.
+    /// Sends this broker's epoch to the leader as soon as the broker is registered. The leader includes the epoch when
+    /// it proposes this broker for an in-sync set, and the controller would keep refusing a stale one.
     private func greet() {
         guard !isOver else { return }
         guard shard.isRegistered else {
@@ -64,7 +64,7 @@ package final class PushReceiver {
         answer([], cost: 0)
     }
 
-    /// Takes a frame.
+    /// Handles a frame from the leader.
     package func received(_ frame: Payload, cost: Int) {
         do throws(DecodeError) {
             let appends = try ReceivedAppend.decode(frame)
@@ -74,7 +74,7 @@ package final class PushReceiver {
         }
     }
 
-    /// Nobody is at the other end any more.
+    /// Notes that the leader has gone away.
     package func abandoned() { isOver = true }
 
     // MARK: Answering
@@ -87,7 +87,7 @@ package final class PushReceiver {
     }
 
     private func sendNext() {
-        // An answer that leaves at once is followed by the next here: thousands may wait, too many for the stack.
+        // Loop instead of recursing when a send completes at once: thousands of answers would overflow the stack.
         guard !isLooping else { return }
         isLooping = true
         defer { isLooping = false }

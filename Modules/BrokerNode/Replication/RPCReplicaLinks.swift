@@ -9,7 +9,7 @@ final class RPCReplicaLinks: ReplicaLinks {
     private struct Link {
         let client: RPCClient
         let stream: RPCRawStream
-        /// Tells the events of this link from those of one before it.
+        /// Distinguishes the events of this link from those of an earlier link to the same broker.
         let number: UInt64
     }
 
@@ -50,7 +50,8 @@ final class RPCReplicaLinks: ReplicaLinks {
         return isAccepted
     }
 
-    /// A link that ended tells so by its own event. One that is open and refuses a frame would wait for ever to be writable.
+    /// Closes a link that refused a frame but is still open, since it would never become writable again. A link that
+    /// has ended reports that through its own event.
     private func refused(_ number: UInt64, _ broker: NodeID) {
         loop.schedule(afterMilliseconds: 0) { [weak self] in
             guard let self, let link = links[broker], link.number == number, link.stream.isOpen else { return }

@@ -5,18 +5,18 @@ package import WireProtocol
 
 /// What happens on the links of a shard to the brokers that follow its partitions.
 package enum ReplicaLinkEvent: Sendable {
-    /// The link takes the next frame.
+    /// The link can accept another frame.
     case writable(NodeID)
-    /// What was in flight is lost, with its answers; the link is closed.
+    /// The link has closed. The frames in flight and their answers are lost.
     case lost(NodeID)
-    /// The follower's answer to a frame, in no order.
+    /// The follower answered a frame. Answers may come in any order.
     case answered(NodeID, Payload)
 }
 
-/// The streams by which one shard pushes frames to other brokers.
+/// The streams over which one shard pushes frames to other brokers.
 ///
-/// Frames of one link arrive in the order they were sent, or not at all from some point on, which `.lost` then tells.
-/// A driver of the simulator implements it as well as the framed RPC does.
+/// The frames of a link arrive in order. If one is lost, so are all later ones, and `.lost` is reported. Both the
+/// framed RPC and the simulator implement this protocol.
 /// - SeeAlso: docs/decisions/0014-replication.md
 package protocol ReplicaLinks: AnyObject {
     /// Opens a link; frames may be sent at once and wait for the connection.
@@ -26,7 +26,7 @@ package protocol ReplicaLinks: AnyObject {
 
     /// Sends a frame.
     ///
-    /// - Returns: whether the next may follow at once; else `.writable` or `.lost` comes.
+    /// - Returns: Whether the next frame may be sent at once. If not, `.writable` or `.lost` follows.
     func send(_ frame: Payload, to broker: NodeID) -> Bool
 
     /// Ends a link without an event; nothing happens when there is none.

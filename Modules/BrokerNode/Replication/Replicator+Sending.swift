@@ -8,7 +8,7 @@ internal import StorageEngine
 internal import WireProtocol
 
 extension Replicator {
-    /// Sends what the round made due, and asks the controller for the changes of in-sync sets. Runs at its end.
+    /// Runs at the end of a round: sends the frames that are due and proposes in-sync set changes to the controller.
     func endRound() {
         for broker in brokers.values where !broker.due.isEmpty || !broker.copies.isEmpty { send(to: broker) }
         for partition in fresh { partition.forgetWritten() }
@@ -38,7 +38,8 @@ extension Replicator {
         }
     }
 
-    /// Takes from `turn` as much as fits into one frame; those that were already served come due behind those that wait.
+    /// Builds a frame from as many partitions of `turn` as fit. A partition with more to send rejoins the queue at the
+    /// back.
     private func nextFrame(
         for broker: FollowingBroker, of turn: inout [Partition], _ urgency: FollowingBroker.Urgency, byteCountMax: Int
     ) -> AppendFrameBuilder {
@@ -90,14 +91,14 @@ extension Replicator {
         return partition.leader?.hasNext(for: broker.id) == true
     }
 
-    /// The batches of a plan: those that the round has written, else what is in the page cache. What is not there is read into
-    /// it, and the partition is due again.
+    /// The batches for a plan, from this round's writes or from the page cache. If they are in neither, this starts a
+    /// read and returns nil, and the partition becomes due again when the read completes.
     private func batches(
         of partition: Partition, for plan: AppendPlan, to broker: FollowingBroker
     ) -> WrittenBatches.Run? {
         let start = plan.header.previous.offset
         if let run = partition.written?.run(from: start, byteCountMax: plan.byteCountMax) { return run }
-        // After a synchronize that failed more may be in the file than the leader was told of.
+        // After a failed synchronize the file may hold more than the leader state knows of.
         let end = min(partition.log.writtenOffset, partition.leader?.logEnd ?? .zero)
         do throws(ReadRefusal) {
             let found = try partition.withLog { log throws(ReadRefusal) in
@@ -113,7 +114,7 @@ extension Replicator {
                 let run = WrittenBatches.Run(cached, nextOffset: slice.nextOffset)
                 if partition.log.isVerified(slice) { return run }
                 if try shard.verify(cached, of: slice, in: partition) { return run }
-                // It ends before the damage when it is located again.
+                // The next lookup returns a slice that ends before the damage.
                 shard.schedule(afterMilliseconds: 0) { [unowned self, weak broker] in
                     if let broker { becomeDue(partition, at: broker) }
                 }
@@ -129,13 +130,13 @@ extension Replicator {
 
     private func retry(_ partition: Partition, after refusal: ReadRefusal, to broker: FollowingBroker) {
         guard case .cold(let file, let position, let byteCount) = refusal else {
-            // The next look makes it due again.
+            // The next tick makes the partition due again.
             return shard.logger.error(
                 "\(partition.folder) cannot be read for broker \(broker.id): \(refusal)", limitedBy: "replication read")
         }
         let ticket = shard.nextTicket()
         shard.awaitDisk(ticket) { [unowned self, weak broker] outcome in
-            // After a fault the next look makes it due again: a disk that is busy or broken is not asked without a pause.
+            // After a fault, wait for the next tick, so that a busy or broken disk is not retried without a pause.
             if case .read = outcome, let broker { becomeDue(partition, at: broker) }
         }
         shard.disk.submitRead(file, at: position, count: byteCount, ticket: ticket)
@@ -145,7 +146,7 @@ extension Replicator {
 // MARK: In-sync sets
 
 extension Replicator {
-    /// Looks from time to time for followers that fell behind, and rests that are over.
+    /// Schedules the periodic check for followers that have fallen behind or whose backoff has ended.
     func tick() {
         guard !isTicking else { return }
         isTicking = true
@@ -154,7 +155,7 @@ extension Replicator {
         }
     }
 
-    /// So many partitions a turn of the loop that ten thousand of them do not hold up the shard.
+    /// Checks a limited number of partitions per turn of the loop, so that ten thousand do not hold up the shard.
     private func look(at rest: ArraySlice<(FollowingBroker, Partition)>) {
         let now = shard.now
         for (broker, partition) in rest.prefix(Self.lookCountMax)
@@ -172,10 +173,10 @@ extension Replicator {
         if brokers.values.contains(where: { !$0.followed.isEmpty }) { tick() }
     }
 
-    /// Proposals in one command, which has to fit into a message.
+    /// The most proposals in one command, which has to fit into a message.
     private static let proposalCountMax = 1_000
 
-    /// Sends the proposals of the leaders that have one, as few commands as may be.
+    /// Sends the pending in-sync set proposals in as few commands as possible.
     private func propose() {
         guard !proposing.isEmpty, shard.isRegistered else { return }
         let now = shard.now
@@ -184,7 +185,7 @@ extension Replicator {
             let proposal = partition.withLeader { $0.nextProposal(at: now) }
             guard let proposal = proposal ?? nil else { continue }
             asked.append((partition, proposal))
-            // Whoever is proposed is waited for from now on.
+            // From now on the high watermark also waits for the proposed replicas.
             becomeDue(partition)
         }
         proposing.removeAll(keepingCapacity: true)

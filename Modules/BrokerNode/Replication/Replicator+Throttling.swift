@@ -6,19 +6,20 @@ internal import Replication
 internal import Settings
 internal import StorageEngine
 
-/// The bounds that copying to a follower keeps to. Whatever an operator orders for a replica holds alone.
+/// The rate limit that applies to copying to a follower. An operator's throttle replaces the pace of moves.
 enum CopyBound {
     case none
-    /// `leader.replication.throttled.rate` and `follower.replication.throttled.rate`.
+    /// The operator's throttle: `leader.replication.throttled.rate` and `follower.replication.throttled.rate`.
     case ordered
-    /// The pace of moves.
+    /// The automatic pace for replicas that a partition move adds.
     case move
 }
 
 // MARK: Sending
 
 extension Replicator {
-    /// Members of the in-sync set are never slowed down: acknowledgements wait for them (KIP-73).
+    /// The limit for this follower. In-sync replicas are never throttled, because acknowledgements wait for them
+    /// (KIP-73).
     func bound(of partition: Partition, for broker: FollowingBroker) -> CopyBound {
         guard let leader = partition.leader, !leader.awaits(broker.id) else { return .none }
         if isOrdered(partition, from: shard.node.id, to: broker.id) { return .ordered }
@@ -32,7 +33,8 @@ extension Replicator {
                 && rates[.followerThrottledRate] < .max
     }
 
-    /// Record bytes that may go to a follower now; 0 makes the partition due again when there are some.
+    /// The record bytes that may be sent to a follower now. If 0, the partition becomes due again when the quota
+    /// allows.
     func allowance(of partition: Partition, for broker: FollowingBroker, within bound: CopyBound) -> Int {
         let now = shard.now
         let allowed: Int
@@ -59,14 +61,15 @@ extension Replicator {
         return 0
     }
 
-    /// What is written to a partition that moves comes on top of the rate, or the copy would never be level.
+    /// Adds the bytes newly written to a moving partition to the quota. Otherwise the copy might never catch up.
     private func grantGrowth(of partition: Partition, for broker: FollowingBroker, at now: Instant) {
         let appended = Int64(partition.appendedByteCount)
         let before = broker.appendedByteCounts.updateValue(appended, forKey: partition.id)
         moveQuota.grant(appended - (before ?? appended), at: now)
     }
 
-    /// Bytes that may go in advance because they are the last ones: who is nearly level does not wait for more to be sent.
+    /// The remaining bytes if they fit into one frame, otherwise 0. They may exceed the quota, so that a follower that
+    /// has nearly caught up need not wait.
     private func tail(of partition: Partition, for broker: FollowingBroker) -> Int {
         guard let next = partition.leader?.nextOffset(to: broker.id) else { return 0 }
         let rest = partition.withLog { log in
@@ -98,7 +101,7 @@ extension Replicator {
         }
     }
 
-    /// The rates hold for a whole broker, of which this shard takes its share.
+    /// Updates the quotas to this shard's share of the throttle rates, which apply to the whole broker.
     private func refreshRates(for broker: FollowingBroker, at now: Instant) {
         let settings = shard.configs.settings
         let sharers = orderedSharers ?? shard.node.shardCount
@@ -115,12 +118,12 @@ extension Replicator {
         arrivalQuota.change(bytesPerSecond: rate, at: now)
     }
 
-    /// Whether there was more to copy for moves than the pace allows, and still is not paid for.
+    /// Whether moves have used up their quota and are waiting for it to refill.
     func isHeldBack(at now: Instant) -> Bool {
         max(moveQuota.nextAllowance, arrivalQuota.nextAllowance) > now
     }
 
-    /// Whether something that was sent under a rate that an operator has set is not paid for yet.
+    /// Whether replication under an operator's throttle is waiting for its quota to refill.
     func owesOrdered(at now: Instant) -> Bool {
         quota.nextAllowance > now || brokers.values.contains { $0.quota.nextAllowance > now }
     }
@@ -133,8 +136,9 @@ extension Replicator {
 // MARK: Receiving
 
 extension Replicator {
-    /// How the answer to a leader's append goes out: for a replica that a move adds here when the pace allows it, which keeps
-    /// the leader from sending more; else at once, and how long it took is noted.
+    /// Wraps the reply to a leader's append. For a replica that a move is adding here, the reply is delayed to match
+    /// the pace, which keeps the leader from sending more. For an in-sync replica, the latency of the reply is
+    /// recorded.
     func answering(
         _ append: ReceivedAppend, in partition: Partition, _ reply: @escaping (AppendAnswer) -> Void
     ) -> (AppendAnswer) -> Void {
@@ -161,8 +165,8 @@ extension Replicator {
         }
     }
 
-    /// Counts what came, and what was written meanwhile: by how far the high watermark went on, in records as large as
-    /// those that came last.
+    /// Charges the received bytes to the quota, and credits it with what producers wrote meanwhile. That amount is
+    /// estimated from the advance of the high watermark and the size of the latest records.
     private func arrived(_ append: ReceivedAppend, of partition: PartitionID, through end: Offset) {
         let now = shard.now
         let byteCount = append.batches.count
@@ -177,13 +181,13 @@ extension Replicator {
         arrivalQuota.grant(growth.multipliedReportingOverflow(by: arrival.recordByteCount).partialValue, at: now)
     }
 
-    /// Calls `reply` when what has arrived is paid for.
+    /// Calls `reply` once the quota covers the bytes that have arrived.
     private func hold(_ reply: @escaping () -> Void) {
         let now = shard.now
         refreshPace(at: now)
         guard arrivalQuota.allowance(at: now) == 0 else { return reply() }
         metrics.moveHeldBackCount += 1
-        // Looks again before: the rate may rise, and what is written to the partition is granted.
+        // Check again early, because the rate may rise and new writes to the partition add to the quota.
         let due = min(arrivalQuota.nextAllowance, now.advanced(byMilliseconds: Self.holdMilliseconds))
         shard.schedule(at: due) { [unowned self] in hold(reply) }
     }

@@ -11,16 +11,16 @@ internal import WireProtocol
 /// A broker that follows partitions of this shard, and the link to it.
 final class FollowingBroker {
     enum Link {
-        /// Opened again at the time of the timer.
+        /// There is no link. `connectTimer` starts the next attempt.
         case down
-        /// Opened, and the other end has not said who it is.
+        /// The link is open, but the follower has not sent its broker epoch yet.
         case opening
         case open(isWritable: Bool)
     }
 
     let id: NodeID
     var link = Link.down
-    /// Partitions led here that it follows.
+    /// The partitions led here that this broker follows.
     var followed: [PartitionID: Partition] = [:]
     /// Whether an acknowledgement waits for what is to be sent.
     enum Urgency {
@@ -28,26 +28,27 @@ final class FollowingBroker {
         case copied
     }
 
-    /// Those with something to send that it is in sync with, or may be, in turn.
+    /// The queue of partitions with something to send for which this follower is in sync, or proposed to be.
     var due: [Partition] = []
-    /// Those with something to send that it is not in sync with. They have frames of their own, and come last: whoever waits for
-    /// an acknowledgement does not wait until what is copied is durable.
+    /// The queue of partitions with something to send for which this follower is out of sync. They go last and in
+    /// separate frames, so that no acknowledgement waits for catch-up data to become durable.
     var copies: [Partition] = []
-    /// Copied and not answered, as far as known.
+    /// The out-of-sync partitions that may have unanswered batches in flight.
     var copying: [PartitionID: Partition] = [:]
-    /// Bytes appended here, of partitions that move to it, when they were looked at last.
+    /// For each partition that moves to this follower, its `appendedByteCount` at the last check.
     var appendedByteCounts: [PartitionID: Int64] = [:]
-    /// Where each of them counts. One that became urgent stands in both lists, and only in `due` for something.
+    /// The queue that each partition belongs to. One that became urgent is in both, and its entry in `copies` is
+    /// ignored.
     var urgencies: [PartitionID: Urgency] = [:]
-    /// The registration of the broker at the other end of the link.
+    /// The follower's broker epoch.
     var brokerEpoch: Int64 = -1
-    /// Of `follower.replication.throttled.rate`, for what is throttled.
+    /// Enforces `follower.replication.throttled.rate` for throttled replicas.
     var quota = ReplicationQuota(bytesPerSecond: nil, at: Instant(nanoseconds: 0))
-    /// Until when copying waits for a quota; what is waited for twice counts once.
+    /// The end of the current wait for a quota. It keeps overlapping waits from being counted twice.
     var throttledUntil = Instant(nanoseconds: 0)
-    /// Pause before the next attempt to connect; doubles.
+    /// The pause before the next attempt to connect. It doubles after each failure.
     var pauseMilliseconds = Replicator.pauseMillisecondsMin
-    /// Of the next attempt to open the link.
+    /// The timer for the next attempt to connect.
     var connectTimer: TimerID?
 
     init(id: NodeID) { self.id = id }
@@ -57,21 +58,21 @@ final class FollowingBroker {
         return false
     }
 
-    /// Bytes that were copied to it and that it has not answered.
+    /// The unanswered bytes in flight for partitions in which this follower is out of sync.
     var copyingByteCount: Int {
         copying = copying.filter { partition, copied in
             guard let leader = copied.leader, followed[partition] === copied else { return false }
-            // What it is in sync with by now is no copy any more.
+            // A partition no longer counts once the follower is in sync.
             return leader.inFlightByteCount(to: id) > 0 && !leader.awaits(id)
         }
         return copying.values.reduce(0) { $0 + ($1.leader?.inFlightByteCount(to: id) ?? 0) }
     }
 }
 
-/// A partition that moves here, as it was when its leader sent something last.
+/// The state of a partition that is moving here, as of its leader's last append.
 struct MoveArrival {
     var highWatermark: Offset
-    /// On average, of the last batches.
+    /// The average record size in the latest batches.
     var recordByteCount: Int64 = 0
 }
 
@@ -84,20 +85,20 @@ struct ReplicationCounters: Sendable {
     var inSyncShrinkCount: UInt64 = 0
     var inSyncExpandCount: UInt64 = 0
     var leadershipCount: UInt64 = 0
-    /// Of those, by an order that may have lost records.
+    /// The leaderships that came from an unclean election.
     var uncleanLeadershipCount: UInt64 = 0
-    /// For which copying waited for a quota, by follower.
+    /// The time that copying waited for a quota, by follower.
     var throttledNanoseconds: [NodeID: Int64] = [:]
     /// Record bytes copied to replicas that moves add.
     var moveSentByteCount: UInt64 = 0
     var moveReceivedByteCount: UInt64 = 0
     /// Times that there was more to copy for moves than the pace allowed.
     var moveHeldBackCount: UInt64 = 0
-    /// Sends, and waits to send, under a rate that an operator has set.
+    /// The number of sends and waits under an operator's throttle.
     var orderedStepCount: UInt64 = 0
-    /// Of leaders for this broker, where it is in sync.
+    /// How long leaders waited for this broker's answers as an in-sync follower.
     var leaderWaits = Waits()
-    /// Of the whole broker, on the shard that sets the pace.
+    /// The broker's move rate in bytes per second. Set only on the shard that sets the pace.
     var moveRate: Int64?
     var moveSlowdownCount: UInt64 = 0
 
@@ -107,50 +108,50 @@ struct ReplicationCounters: Sendable {
     }
 }
 
-/// Pushes what this shard's partitions lead to the brokers that follow them: one link for each broker, many partitions
-/// in a frame.
+/// Pushes the records of the partitions that this shard leads to their followers. It has one link to each broker, and a
+/// frame carries many partitions.
 ///
-/// What is due is collected during a round and sent when it ends, so one frame carries what the round wrote. Records go
-/// out as they lie in the log; what is not in the page cache is read by the disk first.
+/// Work is collected during a round and sent at its end, so one frame carries what the round wrote. Batches are sent
+/// exactly as stored. Those that are not in the page cache are read from disk first.
 /// - SeeAlso: docs/decisions/0014-replication.md
 package final class Replicator {
-    /// Partitions in one frame: with the records' bound, what a frame costs at the other end is bounded.
+    /// The most partitions in one frame. With the byte limit, this bounds the follower's work for a frame.
     static let framePartitionCountMax = 2_000
-    /// Orders to drop records in one frame, which is answered when all are carried out.
+    /// The most truncation orders in one frame. The follower answers only after it has carried out all of them.
     static let frameDiscardCountMax = 16
-    /// Batches in one frame of copies: what is behind it waits for no more than their writing.
+    /// The most record bytes in a catch-up frame, which bounds how long it delays the frames behind it.
     static let copyFrameByteCountMax = 256 << 10
-    /// Copies under way to one broker, without answers. It may hold those back for the sake of its clients, and they have to
-    /// leave half of the stream's credit (`RPCLimits.streamCredit`) to what in-sync replicas wait for.
+    /// The most unanswered catch-up bytes to one broker. The follower may delay its answers to protect its clients, so
+    /// half of the stream's credit (`RPCLimits.streamCredit`) must stay free for in-sync replication.
     static let copyingByteCountMax = 512 << 10
-    /// Between two looks whether an answer may go that the pace of moves holds back.
+    /// The interval between checks of whether an answer that the pace of moves delays may be sent.
     static let holdMilliseconds: Int64 = 50
     static let pauseMillisecondsMin: Int64 = 50
     static let pauseMillisecondsMax: Int64 = 1_000
-    /// How long a follower may be behind in knowing the high watermark and log start while there is nothing else to send.
+    /// How long a new high watermark or log start waits for records to travel with before it is sent alone.
     static let newsMilliseconds: Int64 = 5
     /// How often leaders look for followers that fell behind.
     static let tickMilliseconds: Int64 = 200
-    /// Partitions that are looked at in one turn of the loop: less than a millisecond.
+    /// The most partitions checked in one turn of the loop, which then takes less than a millisecond.
     static let lookCountMax = 500
 
     unowned let shard: BrokerShard
-    /// Of `leader.replication.throttled.rate`, for what is throttled.
+    /// Enforces `leader.replication.throttled.rate` for throttled replicas.
     var quota = ReplicationQuota(bytesPerSecond: nil, at: Instant(nanoseconds: 0))
-    /// For replicas that moves add, as far as this shard sends to them.
+    /// Paces what this shard sends to replicas that moves are adding.
     var moveQuota = ReplicationQuota(
         bytesPerSecond: nil, bucketMilliseconds: 125, grain: copyFrameByteCountMax, at: Instant(nanoseconds: 0))
-    /// For replicas that moves add here.
+    /// Paces what this shard receives for replicas that moves are adding here.
     var arrivalQuota = ReplicationQuota(bytesPerSecond: nil, bucketMilliseconds: 125, at: Instant(nanoseconds: 0))
-    /// Bytes a second that this shard may copy for moves; nil until it is told.
+    /// The bytes per second that this shard may copy for moves. Nil until `MovePacer` sets it.
     var moveRate: Int64?
-    /// Shards that share the rates which an operator has set; nil until it is told.
+    /// The number of shards that share the operator's throttle rates. Nil until `MovePacer` sets it.
     var orderedSharers: Int?
     /// Partitions that move here.
     var arrivals: [PartitionID: MoveArrival] = [:]
     package var links: (any ReplicaLinks)?
     private(set) var brokers: [NodeID: FollowingBroker] = [:]
-    /// Partitions that hold what the round has written.
+    /// The partitions that still hold this round's batches in memory.
     var fresh: [Partition] = []
     /// Partitions whose followers should hear of a higher high watermark or log start.
     private var news: [PartitionID: Partition] = [:]
@@ -162,9 +163,9 @@ package final class Replicator {
 
     init(shard: BrokerShard) { self.shard = shard }
 
-    // MARK: Who is led
+    // MARK: Led partitions
 
-    /// Takes up a partition that this broker leads, or whose replicas changed.
+    /// Starts replicating a partition that this broker leads, or updates its followers after a reassignment.
     func lead(_ partition: Partition) {
         guard let leader = partition.leader else { preconditionFailure("\(partition.folder) is not led here") }
         let followers = leader.views.map(\.node)
@@ -179,7 +180,7 @@ package final class Replicator {
     private func serve(_ follower: NodeID, with partition: Partition) {
         let broker = brokers[follower] ?? adopt(follower)
         let before = broker.followed.updateValue(partition, forKey: partition.id)
-        // A link that is up is news to a leader of this epoch; one that comes up tells all its partitions.
+        // If the link is already up, tell the new leader state now. A link that opens later tells all its partitions.
         if before == nil, case .open = broker.link {
             _ = partition.withLeader { $0.linkUp(to: follower, brokerEpoch: broker.brokerEpoch) }
         }
@@ -187,7 +188,7 @@ package final class Replicator {
         connect(broker)
     }
 
-    /// Gives a partition up that this broker does not lead any more.
+    /// Stops replicating a partition that this broker no longer leads.
     func forget(_ id: PartitionID) {
         news[id] = nil
         proposing[id] = nil
@@ -219,13 +220,13 @@ package final class Replicator {
 
     // MARK: What is due
 
-    /// A round has written records, which are in memory until it ends.
+    /// Notes that this round wrote records to `partition`. They stay in memory until the round ends.
     func written(_ partition: Partition) {
         fresh.append(partition)
         becomeDue(partition)
     }
 
-    /// The partition has something new: records, or a place that a follower must be asked for.
+    /// Queues the partition for all its followers, because it has records to send or logs to compare.
     func becomeDue(_ partition: Partition) {
         for broker in brokers.values where broker.followed[partition.id] != nil { becomeDue(partition, at: broker) }
     }
@@ -241,7 +242,8 @@ package final class Replicator {
         isAwaited ? broker.due.append(partition) : broker.copies.append(partition)
     }
 
-    /// The high watermark or the log start rose: followers hear of it with the next records, or a little later without.
+    /// Notes that the high watermark or log start rose. Followers learn of it with the next records, or shortly
+    /// without.
     func hasNews(_ partition: Partition) {
         news[partition.id] = partition
         guard !isNewsScheduled else { return }
@@ -265,7 +267,7 @@ package final class Replicator {
         links.open(to: broker.id, host: rpc.host, port: Int(rpc.port))
     }
 
-    /// The other end has said who it is: every partition's logs are compared before anything is sent.
+    /// Handles the follower's broker epoch. The logs of every partition are then compared before records are sent.
     private func opened(_ broker: FollowingBroker, brokerEpoch: Int64) {
         broker.brokerEpoch = brokerEpoch
         broker.pauseMilliseconds = Self.pauseMillisecondsMin
@@ -275,12 +277,12 @@ package final class Replicator {
         }
     }
 
-    /// The metadata says something new of brokers: one that takes part again is there.
+    /// Reacts to metadata changes of these brokers by reconnecting at once to those that are not fenced.
     func changed(_ ids: [NodeID]) {
         for broker in ids.compactMap({ brokers[$0] }) {
             guard let known = shard.image.broker(broker.id), !known.isFenced else { continue }
             if case .open = broker.link, known.epoch.rawValue > broker.brokerEpoch {
-                // To the process before it, whose machine may have ended without a word.
+                // The link leads to the broker's previous process, whose machine may have died without closing it.
                 links?.close(broker.id)
                 happened(.lost(broker.id))
             }
@@ -302,7 +304,7 @@ package final class Replicator {
         }
     }
 
-    /// Takes what happened on a link.
+    /// Handles an event of a link.
     package func happened(_ event: ReplicaLinkEvent) {
         switch event {
         case .writable(let id):
@@ -332,7 +334,7 @@ package final class Replicator {
             broker.link = .open(isWritable: true)
             opened(broker, brokerEpoch: reply.brokerEpoch)
         } else if reply.brokerEpoch != broker.brokerEpoch {
-            // It registered again, as the cluster had forgotten it.
+            // The follower has registered again because the controller had forgotten it.
             opened(broker, brokerEpoch: reply.brokerEpoch)
         }
         let now = shard.now
@@ -344,6 +346,6 @@ package final class Replicator {
         }
     }
 
-    /// Makes sure that the round's end looks whether the in-sync set of the partition has to change.
+    /// Schedules a check, at the end of the round, of whether the partition's in-sync set has to change.
     func consider(_ partition: Partition) { proposing[partition.id] = partition }
 }

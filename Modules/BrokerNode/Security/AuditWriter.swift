@@ -12,16 +12,16 @@ internal import StorageEngine
 internal import Transport
 internal import WireProtocol
 
-/// Writes the records of this start of the broker to `__audit`, one batch after the other, whoever leads the topic.
+/// Writes the audit records of this run of the broker to the leader of `__audit`, one batch at a time.
 ///
-/// A batch that is not acknowledged is sent again, so a record can be there twice and never be missing.
+/// A batch that is not acknowledged is sent again, so a record may be duplicated but is not lost.
 final class AuditWriter {
     private struct Record {
         let bytes: SharedBytes
         let link: AuditLink
     }
 
-    /// Who is answered when a record is kept.
+    /// A caller that waits for its record to be stored.
     private struct Waiter {
         let sequence: Int64
         let event: AuditEvent
@@ -29,10 +29,10 @@ final class AuditWriter {
     }
 
     private static let batchByteCountMax = 256 << 10
-    /// Of records that wait; further ones go to the log of the broker.
+    /// The most bytes of queued records. Further events go to the broker's log instead.
     private static let queueByteCountMax = 16 << 20
-    /// How long administrators wait for an audit that does not get on: then they work without it, as they must be able to in
-    /// an outage. Counted from the oldest record that waits, so only the first of them are held up.
+    /// How long admin requests wait for a stalled audit before they proceed without it, as they must in an outage. The
+    /// time counts from the oldest queued record, so only the first requests are held up.
     private static let patienceMilliseconds: Int64 = 2_000
     private static let retryMillisecondsMin: Int64 = 50
     private static let retryMillisecondsMax: Int64 = 500
@@ -44,12 +44,12 @@ final class AuditWriter {
     }
     private var queueByteCount = 0
     private var waiters: Deque<Waiter> = []
-    /// What went to the log instead since there was room.
+    /// The number of events that went to the broker's log since the queue became full.
     private var lostCount = 0
     private var isSending = false
     private var retryMilliseconds = AuditWriter.retryMillisecondsMin
     private let waitTimer = DeadlineTimer()
-    /// When nobody waits any longer.
+    /// When waiting callers are released even though their records are not stored.
     private var deadline = Instant.distantFuture
 
     init(shard: BrokerShard) {
@@ -59,10 +59,10 @@ final class AuditWriter {
         write(ownEvent(AuditEvent.start))
     }
 
-    /// The broker stops.
+    /// Records that the broker is stopping.
     func end(then done: @escaping () -> Void) { write(ownEvent(AuditEvent.stop), then: done) }
 
-    /// - Parameter done: Called when the record is kept, or nobody waits for it any longer; nil: nobody waits.
+    /// - Parameter done: Called when the record is stored or the wait has timed out. Nil if the caller does not wait.
     func write(_ event: AuditEvent, then done: (() -> Void)? = nil) {
         guard queueByteCount < Self.queueByteCountMax else {
             lostCount += 1
@@ -159,16 +159,16 @@ final class AuditWriter {
 }
 
 extension BrokerShard {
-    /// For a leader to answer; the records may have been kept all the same.
+    /// How long to wait for the leader's answer. The records may have been stored even if none comes.
     private static let auditAnswerMilliseconds: Int64 = 6_000
 
-    /// Brings records to the leader of `__audit`, which is made when it is not there.
+    /// Sends records to the leader of `__audit`, and creates the topic if it does not exist.
     ///
-    /// - Parameter reply: Whether every in-sync replica has them.
+    /// - Parameter reply: Told whether every in-sync replica has the records.
     fileprivate func appendAudit(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
         guard isRegistered else { return reply(false) }
         guard let id = resolve(InternalTopic.audit.name, 0).id, let leader = image.partition(id)?.leader else {
-            // The next attempt finds it.
+            // The caller's retry will find the new topic.
             return command(EnsureInternalTopic(.audit)) { _ in reply(false) }
         }
         guard leader != node.id else { return appendAuditHere(records, of: writer, reply: reply) }
@@ -213,14 +213,14 @@ enum KeepAuditCall {
     }
 }
 
-/// The file that says where the writer of this broker has come to: its next start says so in the chain, and records that are
-/// missing at the end of this one are found. After a loss of power the file may be older than the topic, never newer.
+/// The file that holds the last audit link that this broker stored. The next run continues the chain from it, which
+/// reveals records missing at the end of this run. After a power loss the file may be behind the topic, never ahead.
 private enum AuditHead {
     private static let file = "audit.head"
     private static let temporary = file + ".tmp"
     private static let byteCountMax = 4_096
 
-    /// nil where there is none.
+    /// The stored link, or nil if the file is missing or unreadable.
     static func read(from disk: any Disk) -> AuditLink? {
         guard disk.exists(file), let opened = try? disk.open(file, .read) else { return nil }
         defer { disk.close(opened) }

@@ -4,28 +4,28 @@ internal import ClusterSecurity
 internal import KafkaProtocol
 internal import Primitives
 
-/// An administrative request between its decoding and its answer, which waits until the audit has it.
+/// An admin request in progress. Its response waits until the audit has recorded it.
 final class AuditedAct {
     fileprivate var parts: [AuditedPart] = []
     fileprivate var validateOnly = false
     fileprivate var isRoutine = false
-    /// One for each part; nil before the handler has answered.
+    /// The error code of each part, or nil until the handler has answered.
     private(set) fileprivate var codes: [Int16]?
 
-    /// Takes what the handler answers; what is called later adds what the client may not do.
+    /// Records the handler's response. Later calls, whose response also has the unauthorized entries, are ignored.
     func end(with response: some ProtocolResponse) {
         guard codes == nil else { return }
         let found = (response as? any AuditedResponse)?.partCodes ?? []
-        // One answer for all, or for what was named twice.
+        // If the response has no code for each part, as with duplicates, its first error applies to all.
         codes = found.count == parts.count ? found : parts.map { _ in response.firstErrorCode }
     }
 }
 
 extension BrokerShard {
-    /// For a request that changes the cluster, where the audit is on.
+    /// A new act if auditing is on and the API changes the cluster, otherwise nil.
     func auditedAct(_ api: APIKey) -> AuditedAct? { auditing != nil && api.isAudited ? AuditedAct() : nil }
 
-    /// Takes note of what a request asks for: when it is answered a topic may be gone.
+    /// Records what a request asks for now, because a topic may be gone by the time it is answered.
     func note(_ request: some ProtocolRequest, in act: AuditedAct) {
         guard let request = request as? any AuditedRequest else {
             preconditionFailure("\(type(of: request)) is no AuditedRequest")
@@ -34,14 +34,14 @@ extension BrokerShard {
         (act.validateOnly, act.isRoutine) = (request.validateOnly, request.isRoutine)
     }
 
-    /// Writes down what a request has brought about.
+    /// Audits the outcome of a request.
     ///
-    /// - Parameter done: The client may be answered.
+    /// - Parameter done: Called when the client may be answered.
     func audit(_ act: AuditedAct, of request: RequestContext, then done: @escaping () -> Void) {
         guard !act.validateOnly, let codes = act.codes else { return done() }
         let ended = zip(act.parts, codes).compactMap { part, number -> AuditedEnd? in
             let code = ErrorCode(rawValue: number) ?? .unknownServerError
-            // What the client may not do was told when it was refused.
+            // Authorization failures were already audited when they were refused.
             guard !code.isAuthorizationFailure else { return nil }
             return AuditedEnd(part: part, failure: code == .none ? nil : code.name)
         }
@@ -51,7 +51,7 @@ extension BrokerShard {
         done()
     }
 
-    /// One event for all parts that ended alike.
+    /// Builds the audit events, combining the parts that had the same outcome.
     func events(of ended: [AuditedEnd], by client: ClientIdentity, action: String) -> [AuditEvent] {
         let groups = Dictionary(grouping: ended) { $0.failure ?? "" }.sorted { $0.key < $1.key }
         return groups.flatMap { failure, ended in
@@ -67,15 +67,15 @@ extension BrokerShard {
     func audit(_ events: [AuditEvent], then done: @escaping () -> Void) {
         guard let last = events.last else { return done() }
         for event in events.dropLast() { audit(event) {} }
-        // Records are kept in their order.
+        // Records are stored in order, so waiting for the last one is enough.
         audit(last, then: done)
     }
 }
 
-/// What became of one part.
+/// The outcome of one part of a request.
 struct AuditedEnd: Sendable {
     var part: AuditedPart
-    /// Name of the error; nil: it was done.
+    /// The name of the error, or nil on success.
     var failure: String?
 }
 

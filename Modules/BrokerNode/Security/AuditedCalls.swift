@@ -7,16 +7,16 @@ internal import WireProtocol
 
 /// The request of an RPC method that changes the cluster.
 protocol AuditedCall: Message {
-    /// Nothing is changed.
+    /// Whether the call only validates and changes nothing.
     var validateOnly: Bool { get }
-    /// In the order in which the response answers them.
+    /// The parts of the call, in the order in which the response answers them.
     var auditedParts: [AuditedPart] { get }
 }
 
 extension AdminService {
-    /// Writes down what a call has changed; the caller may be answered when this returns.
+    /// Audits the outcome of a call. The caller may be answered when this returns.
     func audit(_ change: RPCChange) async {
-        // What another broker passes on was written down there.
+        // A call that another broker forwarded was audited there.
         guard change.client.node != .broker else { return }
         guard let request = change.request as? any AuditedCall else {
             preconditionFailure("\(type(of: change.request)) is no AuditedCall")
@@ -48,7 +48,7 @@ extension AdminService {
         }
     }
 
-    /// Of each part that was asked for, where the response tells them apart.
+    /// The error of each part, or an empty array if the response has no result per part.
     private static func errors(in response: any Message) -> [RPCError?] {
         switch response {
         case let response as Admin.TopicCreateResponse: response.topics.map(\.error)
@@ -122,7 +122,7 @@ extension Admin.ConfigAlteration {
 extension Admin.ConfigAlterRequest: AuditedCall {
     var auditedParts: [AuditedPart] {
         resources.map { altered in
-            // Values of other settings can be secrets.
+            // Only topic settings are audited with their values, because others may be secrets.
             let isTopic = altered.resource.type == .topic
             return AuditedPart(
                 "\(altered.resource.type):\(altered.resource.name)",
@@ -159,7 +159,7 @@ extension Admin.AccessAlterRequest: AuditedCall {
 }
 
 extension Admin.AccessRule {
-    /// An empty text of a filter picks all.
+    /// The rule as an audited part. In a filter, an empty field matches everything.
     fileprivate func told(_ prefix: String) -> AuditedPart {
         func word(_ text: String) -> String { text.isEmpty ? "any" : text }
         let name = patternType == "prefixed" ? "\(resourceName)*" : resourceName

@@ -5,11 +5,11 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 
-/// One thing that an administrator asks for, in the words of the audit.
+/// One change that an admin request asks for, as the audit describes it.
 struct AuditedPart: Equatable, Sendable {
-    /// `topic:orders`.
+    /// The kind and name of the resource, such as `topic:orders`.
     var resource: String
-    /// What becomes of it. Never a secret.
+    /// The change to the resource. It never contains a secret.
     var detail = ""
 
     init(_ resource: String, _ detail: String = "") {
@@ -20,11 +20,11 @@ struct AuditedPart: Equatable, Sendable {
 
 /// A request that changes the cluster.
 protocol AuditedRequest: ProtocolRequest {
-    /// Nothing is changed.
+    /// Whether the request only validates and changes nothing.
     var validateOnly: Bool { get }
-    /// Programs may send it every few seconds: it is counted, as logins are, and nobody waits.
+    /// Whether clients may send this every few seconds. It is then tallied like logins, and the response does not wait.
     var isRoutine: Bool { get }
-    /// In the order in which the response answers them.
+    /// The parts of the request, in the order in which the response answers them.
     func auditedParts(in image: MetadataImage) -> [AuditedPart]
 }
 
@@ -126,7 +126,7 @@ extension AlterReplicaLogDirsRequest: AuditedRequest {
 // MARK: Settings
 
 extension AuditedPart {
-    /// Settings of a resource: with their values where those cannot be secrets.
+    /// Describes a change of settings. Values are included only for topics, whose settings are never secret.
     fileprivate init(configOf type: Int8, _ name: String, _ configs: [(name: String, value: String?)]) {
         let kind = ConfigTarget.Kind(kafkaType: type)
         let told = configs.map { config in
@@ -260,8 +260,8 @@ extension DeleteGroupsResponse: AuditedResponse {
 extension OffsetCommitRequest: AuditedRequest {
     var isRoutine: Bool { true }
 
-    /// What members of the group commit is their work. Others are administrators, or consumers that choose their partitions
-    /// themselves.
+    /// Commits by group members are not audited. The others come from admin tools, or from consumers that assign their
+    /// own partitions.
     func auditedParts(in image: MetadataImage) -> [AuditedPart] {
         guard memberID.isEmpty, generationIDOrMemberEpoch < 0 else { return [] }
         let names = topics.map { $0.name.isEmpty ? image.topic($0.topicID)?.name ?? "" : $0.name }

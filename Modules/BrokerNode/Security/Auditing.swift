@@ -5,30 +5,30 @@ internal import ControllerNode
 internal import Primitives
 internal import Settings
 
-/// What a shard tells the audit. Present where the audit is on.
+/// A shard's connection to the audit. It exists only if auditing is on.
 ///
 /// - SeeAlso: docs/operations/audit.md
 final class Auditing {
     private unowned let shard: BrokerShard
     private var tally = AuditTally()
     private var isWatching = false
-    /// On the controller's shard.
+    /// Present on the controller's shard only.
     fileprivate let writer: AuditWriter?
 
-    /// nil where nothing is audited.
+    /// Returns nil if auditing is off.
     init?(shard: BrokerShard) {
         guard shard.node.settings.isAudited else { return nil }
         self.shard = shard
         writer = shard.index == BrokerShard.controllerShard ? AuditWriter(shard: shard) : nil
     }
 
-    /// Tells of a login or a refusal, now or counted together with others.
+    /// Audits a login or a refusal, either at once or later in a tally with similar events.
     fileprivate func tell(_ event: AuditEvent) {
         if let event = tally.take(event, at: shard.now) { shard.write(event) }
         watch()
     }
 
-    /// Tells what was counted, though its time has not come.
+    /// Writes all tallied events now, even those that are not due yet.
     fileprivate func tellCounted() {
         for event in tally.takeAll() { shard.write(event) }
     }
@@ -50,22 +50,22 @@ extension BrokerSettings {
 }
 
 extension BrokerShard {
-    /// Writes down a login or a refusal. Nobody waits for it.
+    /// Audits a login or a refusal without waiting for the record to be stored.
     func audit(_ event: AuditEvent) {
         if let auditing { return auditing.tell(event) }
         guard event.outcome != .done else { return }
         logger.notice(event.line, limitedBy: "refused \(event.client.host)")
     }
 
-    /// Writes down what was done to the cluster.
+    /// Audits a change to the cluster.
     ///
-    /// - Parameter done: The record is kept, or nobody waits for it any more; the client may be answered.
+    /// - Parameter done: Called when the record is stored or the wait has timed out. The client may then be answered.
     func audit(_ event: AuditEvent, then done: @escaping () -> Void) {
         guard auditing != nil else { return done() }
         write(event, then: done)
     }
 
-    /// The broker is about to stop: writes down what was counted, and that. Runs on the controller's shard.
+    /// Writes the tallied events and a stop record before the broker stops. Runs on the controller's shard.
     func endAudit(then done: @escaping () -> Void) {
         guard let writer = auditing?.writer else { return done() }
         askAll({ shard, reply in
@@ -74,7 +74,7 @@ extension BrokerShard {
         }) { (_: [Void]) in writer.end(then: done) }
     }
 
-    /// - Parameter done: nil: nobody waits.
+    /// - Parameter done: Nil if the caller does not wait for the record.
     fileprivate func write(_ event: AuditEvent, then done: (() -> Void)? = nil) {
         let isAwaited = done != nil
         ask(
@@ -90,7 +90,7 @@ extension BrokerShard {
 }
 
 extension AuditEvent {
-    /// For the log of the broker: one line, whatever the client called itself.
+    /// The event for the broker's log, escaped so that text from the client cannot break the line.
     var line: String {
         let what = ([action] + resources).joined(separator: " ")
         let times = count > 1 ? ", \(count) times" : ""

@@ -5,7 +5,7 @@ internal import ControllerNode
 internal import Metadata
 
 extension BrokerShard {
-    /// Whether a client may do something; yes to all where access is not controlled.
+    /// Whether a client may do `operation` on a resource. Always true if access control is off.
     func allows(
         _ client: ClientIdentity, _ operation: AccessOperation, _ kind: ResourceKind, _ name: String
     ) -> Bool {
@@ -13,7 +13,7 @@ extension BrokerShard {
         return authorizer.allows(client, operation, kind, name)
     }
 
-    /// The same for the cluster itself.
+    /// Whether a client may do `operation` on the cluster.
     func allows(_ client: ClientIdentity, _ operation: AccessOperation) -> Bool {
         allows(client, operation, .cluster, ResourcePattern.clusterName)
     }
@@ -23,7 +23,7 @@ extension BrokerShard {
         kind.operations.reduce(0) { allows(client, $1, kind, name) ? $0 | 1 << Int32($1.rawValue) : $0 }
     }
 
-    /// The same for the cluster: a client that may not describe it is told of nothing.
+    /// The bit field for the cluster. It is empty for a client that may not describe the cluster.
     func authorizedClusterOperations(of client: ClientIdentity) -> Int32 {
         allows(client, .describe) ? authorizedOperations(of: client, on: .cluster, ResourcePattern.clusterName) : 0
     }

@@ -10,7 +10,7 @@ internal import Synchronization
 public import Transport
 
 extension BrokerNode {
-    /// Who sent a request over HTTP, by its password, token or certificate; nil where the proof is wrong.
+    /// Authenticates an HTTP request by its password, token or certificate. Returns nil if that is invalid.
     public func authenticate(_ request: HTTPRequest) async -> ClientIdentity? {
         var client = ClientIdentity(host: request.host, listener: "HTTP")
         if request.headers["authorization"] != nil, identity.settings.hasLogins {
@@ -60,15 +60,16 @@ extension BrokerShard {
     }
 }
 
-/// Passwords and tokens that were right a moment ago. HTTP sends them with every request, and a check takes milliseconds.
+/// A cache of recently verified passwords and tokens. HTTP sends them with every request, and a check takes
+/// milliseconds.
 final class RecentLogins: Sendable {
     static let millisecondsMax: Int64 = 600_000
-    /// Beyond it all are forgotten, and checked once more.
+    /// The cache is emptied when it reaches this size.
     private static let countMax = 10_000
 
     private struct Entry {
         let user: Principal
-        /// As they were at the check: a changed or deleted password ends the login at once.
+        /// The user's credentials at the time of the check, so that a password change ends the login at once.
         let credentials: [ScramCredential]
         let end: Instant
     }
@@ -92,7 +93,7 @@ final class RecentLogins: Sendable {
 }
 
 extension HTTPRequest {
-    /// What `Authorization` says, as the SASL mechanism with the same proof has it.
+    /// The `Authorization` header as the first message of the equivalent SASL mechanism.
     fileprivate var login: (message: [UInt8], mechanism: SaslMechanism)? {
         guard let words = headers["authorization"]?.split(separator: " ", maxSplits: 1), words.count == 2 else {
             return nil

@@ -5,7 +5,7 @@ package import Settings
 
 /// A listener as its clients see it.
 package struct KafkaListener: Sendable {
-    /// As `listeners` has it.
+    /// The listener's name in the `listeners` setting.
     package let name: String
     package let securityProtocol: BrokerListener.SecurityProtocol
 
@@ -21,7 +21,7 @@ extension BrokerListener.SecurityProtocol {
 }
 
 extension BrokerSettings {
-    /// How clients of a listener may prove who they are, in the order of the setting.
+    /// The SASL mechanisms that a listener with this protocol offers, in the order of the setting.
     func mechanisms(of securityProtocol: BrokerListener.SecurityProtocol) -> [SaslMechanism] {
         guard securityProtocol.demandsLogin else { return [] }
         let mayRevealSecrets = securityProtocol.isEncrypted || self[.servesSecretsInPlaintext]

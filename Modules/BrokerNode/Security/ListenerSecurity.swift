@@ -5,11 +5,11 @@ internal import Settings
 internal import Transport
 
 extension KafkaListener {
-    /// What the listener proves itself by; nil where bytes go as they are.
+    /// The listener's TLS context, or nil if it is not encrypted.
     func tls(_ settings: BrokerSettings, log: EventLog) throws(StartFailure) -> TLSContext? {
         guard securityProtocol.isEncrypted else { return nil }
         var files = TLSSettings(settings)
-        // Clients that log in are asked for no certificate, as in Kafka.
+        // As in Kafka, clients that log in with SASL are not asked for a certificate.
         if securityProtocol.demandsLogin { files.clientCertificates = .none }
         do throws(TLSFault) {
             guard files.certificatePath != nil else { throw .noOwnCertificate }

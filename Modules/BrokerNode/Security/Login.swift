@@ -7,7 +7,7 @@ internal import Metadata
 internal import Primitives
 internal import Settings
 
-/// How far the client of a SASL listener has come in proving who it is.
+/// The authentication state of a connection to a SASL listener.
 struct Login {
     enum Exchange {
         case none
@@ -16,15 +16,15 @@ struct Login {
         case checking
     }
 
-    /// A client that has not proved who it is by then is cut off, however busy it is.
+    /// A client that has not logged in within this time is disconnected, even if it keeps sending requests.
     static let millisecondsMax: Int64 = 30_000
 
-    /// False: nothing but what is needed to log in is answered.
+    /// Whether the client has logged in, or need not. Until then only login requests are answered.
     private(set) var isProved: Bool
     var exchange = Exchange.none
-    /// Frames hold a SASL message and nothing else: so a client goes on after version 0 of SaslHandshake.
+    /// Whether frames hold only a SASL message without a header, as they do after version 0 of SaslHandshake.
     var isBare = false
-    /// When the client must have proved itself again (KIP-368); nil: never.
+    /// When the client must have reauthenticated (KIP-368), or nil if the session does not expire.
     private(set) var expiresAt: Instant?
 
     init(isNeeded: Bool) { isProved = !isNeeded }
@@ -36,7 +36,7 @@ struct Login {
         self.expiresAt = expiresAt
     }
 
-    /// Whether a request is answered now.
+    /// Whether the client may send requests of this API now.
     func admits(_ api: APIKey, at now: Instant) -> Bool {
         if isProved, expiresAt == nil { return true }
         switch api {
@@ -46,10 +46,10 @@ struct Login {
     }
 }
 
-/// What a message of a login has led to. The client is sent the bytes.
+/// The result of one SASL message, with the bytes to send to the client.
 enum LoginOutcome {
     case challenge([UInt8])
-    /// - Parameter forMilliseconds: How long the login holds; nil: for ever.
+    /// - Parameter forMilliseconds: The lifetime of the session, or nil if it does not expire.
     case loggedIn(Principal, [UInt8], forMilliseconds: Int64?)
     case refused
 }
@@ -58,7 +58,7 @@ extension BrokerShard {
     /// How long the answer to a failed login waits, so that passwords cannot be tried quickly.
     static let refusalMilliseconds: Int64 = 100
 
-    /// Goes one step on in a login and calls `answer` with what the client is to be sent; nil: it has failed.
+    /// Handles one SASL message, and calls `answer` with the reply for the client, or with nil if the login failed.
     func authenticate(
         _ message: [UInt8], on connection: KafkaConnection, then answer: @escaping (_ message: [UInt8]?) -> Void
     ) {
@@ -75,7 +75,7 @@ extension BrokerShard {
             let (connection, answer) = carried.value(on: shard)
             shard.proceed(checked, mechanism, connection, answer)
         }
-        // Without an answer clients try again.
+        // Close without an answer, because clients then retry.
         if isTaken != true { connection.reject(.tooManyLogins) }
     }
 
@@ -96,7 +96,7 @@ extension BrokerShard {
         }
     }
 
-    /// Says what a message of a login has led to, on a listener or over RPC; counts the outcome and tells the audit.
+    /// Decides the outcome of a SASL message, from a listener or over RPC, and records it in the metrics and the audit.
     ///
     /// - Parameter client: The connection's client as it was before this login.
     func judge(
@@ -112,7 +112,7 @@ extension BrokerShard {
         switch checked.step {
         case .challenge(let message): return .challenge(message)
         case .authenticated(let user, let message):
-            // A connection stays its first user's: what it holds was given to that one.
+            // A connection cannot switch users, because its state was granted to the first one.
             guard client.proof == .none || client.principal == user else { return refuse(user.name, .otherUser) }
             // The credential may have gone since the exchange began.
             guard knows(user, by: mechanism) else { return refuse(user.name, .unknownUser) }
@@ -125,14 +125,14 @@ extension BrokerShard {
         }
     }
 
-    /// How long a login holds that is made now; nil: for ever.
+    /// The lifetime of a session that starts now, or nil if it does not expire.
     private func sessionMilliseconds(_ tokenEnd: Timestamp?) -> Int64? {
         let bound = Int64(node.settings[.reauthenticationMilliseconds])
         let left = tokenEnd.map { max(1, $0.rawValue - wallClock.rawValue) }
         return bound > 0 ? min(bound, left ?? bound) : left
     }
 
-    /// Whether a user can still log in as it did. What a token says holds until it ends.
+    /// Whether the user still has a credential for `mechanism`. A token stays valid until it expires.
     func knows(_ user: Principal, by mechanism: SaslMechanism) -> Bool {
         switch mechanism {
         case .oauthBearer: true

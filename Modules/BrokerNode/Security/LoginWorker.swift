@@ -9,20 +9,20 @@ internal import Synchronization
 internal import TokenCheck
 internal import Transport
 
-/// Checks passwords and tokens: that takes milliseconds, which no shard has. One at a time, so that no flood of logins takes more
-/// than one processor.
+/// Verifies passwords and tokens away from the shards, because each check takes milliseconds. It runs one check at a
+/// time, so that a flood of logins uses at most one processor.
 actor LoginWorker {
     struct Answer: Sendable {
         var step: SaslServer.Step
-        /// When the token ends that was checked.
+        /// When the verified token expires.
         var expiresAt: Timestamp?
     }
 
-    /// Logins that may wait: some seconds of work.
+    /// The most logins that may wait, which amounts to a few seconds of work.
     private static let waitingCountMax = 500
 
     private let shards: ShardSet
-    /// nil: tokens are not served.
+    /// Nil if token logins are not configured.
     private let tokens: TokenChecker?
     private let waitingCount = Atomic(0)
 
@@ -54,9 +54,9 @@ actor LoginWorker {
         }
     }
 
-    /// The same for a shard, whose loop gets the answer.
+    /// Verifies a message for a shard, and calls `then` on that shard's loop.
     ///
-    /// - Returns: False when too many wait already; nothing is done then.
+    /// - Returns: False, without doing anything, if too many logins are waiting.
     nonisolated func receive(
         _ message: [UInt8], by server: SaslServer, for shard: BrokerShard,
         then: @escaping @Sendable (BrokerShard, Answer) -> Void

@@ -3,7 +3,7 @@
 internal import FoundationEssentials
 internal import Transport
 
-/// Where the keys are that sign tokens: `sasl.oauthbearer.jwks.endpoint.url`. No client has a say in it.
+/// The location of the keys that verify tokens (`sasl.oauthbearer.jwks.endpoint.url`). Clients cannot influence it.
 enum TokenKeySource {
     struct Unsupported: Error, CustomStringConvertible {
         var description: String { "only https:// and file:// are read" }
@@ -26,7 +26,7 @@ enum TokenKeySource {
     func read() async throws -> [UInt8] {
         switch self {
         case .file(let url): [UInt8](try Data(contentsOf: url))
-        // Believes whom the system believes; SSL_CERT_FILE names others.
+        // This trusts the system's certificate authorities, or those in SSL_CERT_FILE.
         case .server(let location): try await HTTPClient().read(location)
         }
     }

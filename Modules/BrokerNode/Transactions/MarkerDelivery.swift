@@ -7,11 +7,11 @@ internal import StorageEngine
 internal import Transactions
 internal import WireProtocol
 
-/// Brings the markers of one ended transaction to the leaders of its partitions, however often they move, until each
-/// partition has its own.
+/// Delivers the markers of one ended transaction to the leaders of its partitions, and retries across leader changes
+/// until each partition has its marker.
 ///
-/// The decision is in the log of `__transaction_state`: whoever coordinates next begins again where this one stops, and a
-/// partition that gets its marker twice is none the worse.
+/// The outcome is stored in `__transaction_state`, so the next coordinator repeats an unfinished delivery. A duplicate
+/// marker does no harm.
 final class MarkerDelivery {
     private static let callMilliseconds: Int64 = 10_000
     private static let pauseMillisecondsMin: Int64 = 20
@@ -21,7 +21,7 @@ final class MarkerDelivery {
     private unowned let shard: BrokerShard
     private let onDone: () -> Void
     private var remaining: [TopicPartition]
-    /// Brokers, this one included, that have not answered this attempt.
+    /// The number of brokers, including this one, that have not answered the current attempt.
     private var outstanding = 0
     private var pauseMilliseconds = MarkerDelivery.pauseMillisecondsMin
     private var timer: TimerID?
@@ -83,7 +83,7 @@ final class MarkerDelivery {
         }
     }
 
-    /// - Parameter codes: Of the partitions, in order; none where nothing is known.
+    /// - Parameter codes: One code for each partition, in order. Empty if the call failed.
     private func answered(_ partitions: [TopicPartition], _ codes: [ErrorCode?]) {
         guard !isCancelled else { return }
         if codes.count == partitions.count {
@@ -105,8 +105,8 @@ final class MarkerDelivery {
 }
 
 extension ErrorCode {
-    /// Whether the partition needs no other attempt. A producer epoch that is too old says that a later one has written
-    /// there, so nothing of this transaction is open.
+    /// Whether the partition needs no further attempt. A stale producer epoch means that a later epoch has written
+    /// there, so this transaction is no longer open.
     fileprivate var endsDelivery: Bool { self == .none || self == .invalidProducerEpoch }
 }
 

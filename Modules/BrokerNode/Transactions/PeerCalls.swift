@@ -5,7 +5,7 @@ internal import Settings
 internal import Transport
 internal import WireProtocol
 
-/// Calls from one shard to other brokers: a connection for each, made when first needed, and answers on the shard's loop.
+/// Makes RPC calls from one shard to other brokers. It connects on first use and answers on the shard's loop.
 final class PeerCalls {
     private struct Peer {
         let endpoint: RPCEndpoint

@@ -6,18 +6,18 @@ internal import Primitives
 internal import RecordBatch
 internal import StorageEngine
 
-/// A question to a producer's coordinator, whether a partition is part of the transaction that it has open (KIP-890), and
-/// who waits for the answer.
+/// A request that asks a producer's coordinator whether a partition is part of its open transaction (KIP-890), and the
+/// writes that wait for the answer.
 ///
-/// The partition holds it until the answer is there. A marker takes it away meanwhile: then the answer is about a
-/// transaction that has ended, and lets nobody in.
+/// The partition holds it until the answer arrives. A marker removes it earlier, because the answer is then about a
+/// transaction that has ended and must not admit any writes.
 final class PendingVerification {
     let epoch: ProducerEpoch
-    /// Called with nil when the coordinator vouches for the transaction. In the order in which they came.
+    /// The waiting writes, in order of arrival. Each is called with nil if the coordinator confirms the transaction.
     fileprivate var waiting: [(ErrorCode?) -> Void] = []
-    /// The coordinator was busy, and is asked again.
+    /// Whether the coordinator was busy and the request waits to be retried.
     fileprivate(set) var isResting = false
-    /// Until when it is.
+    /// When retries stop.
     fileprivate let retryDeadline: Instant
 
     fileprivate init(epoch: ProducerEpoch, retryDeadline: Instant) {
@@ -30,18 +30,18 @@ struct TransactionalProducer: Sendable {
     let transactionalID: String
     let id: ProducerID
     let epoch: ProducerEpoch
-    /// The client leaves it to the partition's leader to add the partition to the transaction (`transaction.version` 2).
+    /// Whether the client relies on the leader to add the partition to the transaction (`transaction.version` 2).
     let addsImplicitly: Bool
 }
 
 extension BrokerShard {
-    /// How long a marker waits for acknowledgement by all.
+    /// How long a marker waits for all in-sync replicas.
     private static let markerMilliseconds: Int64 = 5_000
-    /// How long a batch waits for a coordinator that is busy with the same producer, and between two questions.
+    /// How long a batch waits for a coordinator that is busy with the same producer, and the pause between attempts.
     private static let verificationTimeoutMilliseconds: Int64 = 200
     private static let verificationPauseMilliseconds: Int64 = 10
 
-    /// Takes a batch that is no ordinary one: the first of a transaction here waits until the coordinator has vouched for it.
+    /// Appends a transactional batch. The first one of a transaction waits until the coordinator has confirmed it.
     func appendTransactional(
         _ valid: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
         reply: @escaping ProduceReply
@@ -55,7 +55,7 @@ extension BrokerShard {
             addsImplicitly: version >= 12)
         admit(producer, to: partition) { [self] refusal in
             if let refusal { return reply(.failure(.coordinator(refusal.inProduce(version: version)))) }
-            // Such a client counts from 0 in each transaction: what comes first with another number has overtaken the beginning.
+            // Such a client starts each transaction at sequence 0, so any other first batch has arrived out of order.
             guard
                 !producer.addsImplicitly || header.baseSequence == 0
                     || partition.log.hasOpenTransaction(of: producer.id, epoch: producer.epoch)
@@ -86,8 +86,8 @@ extension BrokerShard {
         verify(producer, pending, in: partition)
     }
 
-    /// Asks the coordinator, again when it is busy: it writes the end of the transaction before, which takes milliseconds, while
-    /// a client would wait for 100 and more.
+    /// Asks the coordinator, and retries while it is busy ending the previous transaction. That takes milliseconds,
+    /// whereas a client would back off for 100 ms or more.
     private func verify(_ producer: TransactionalProducer, _ pending: PendingVerification, in partition: Partition) {
         let question = TransactionVerification(
             transactionalID: producer.transactionalID, producerID: producer.id, producerEpoch: producer.epoch,
@@ -109,17 +109,18 @@ extension BrokerShard {
                 return
             }
             if isCurrent { partition.verifications[producer.id] = nil }
-            // Clients ask the next leader again, and give up a transaction whose state is wrong.
+            // Clients retry with the next leader on `notLeaderOrFollower`, but give up on `invalidTxnState`.
             let outdated: ErrorCode = isSameLeader ? .invalidTxnState : .notLeaderOrFollower
             let refusal = (answers.first ?? .coordinatorNotAvailable) ?? (isCurrent ? nil : outdated)
             for enter in pending.waiting { enter(refusal) }
         }
     }
 
-    /// Writes the end of a producer's transaction to a partition of this shard; `reply` comes when it is below the high
-    /// watermark, and, in a partition of `__consumer_offsets`, the group's offsets have followed.
+    /// Writes a transaction marker to a partition of this shard. `reply` is called when the marker is below the high
+    /// watermark and, for `__consumer_offsets`, the group coordinator has applied it.
     ///
-    /// A failure but `.refused` with `.invalidProducerEpoch` or `.transactionCoordinatorFenced` is worth another try.
+    /// Every failure is worth a retry, except `.refused` with `.invalidProducerEpoch` or
+    /// `.transactionCoordinatorFenced`.
     func writeMarker(
         _ marker: TransactionMarker, to partition: Partition,
         then reply: @escaping (Result<Void, ProduceFailure>) -> Void
@@ -129,7 +130,7 @@ extension BrokerShard {
         }
         if let failure = refusal(of: .all, by: partition) { return reply(.failure(failure)) }
         let coordinatorDriver = groups[partition.id.index].flatMap { partition.topic == OffsetsTopic.name ? $0 : nil }
-        // What is being replayed would meet the marker twice, or miss it.
+        // A replay in progress would see the marker twice, or miss it.
         if let coordinatorDriver, !coordinatorDriver.isLoaded {
             return reply(.failure(.coordinator(.coordinatorLoadInProgress)))
         }
@@ -145,8 +146,8 @@ extension BrokerShard {
 }
 
 extension ErrorCode {
-    /// What Produce of a version says for a coordinator's answer: older clients know fewer codes, and repeat what looks like
-    /// too few replicas.
+    /// Translates a coordinator's error for a version of Produce. Older clients know fewer codes, but they do retry
+    /// `notEnoughReplicas`.
     fileprivate func inProduce(version: Int16) -> ErrorCode {
         switch self {
         case .notCoordinator, .coordinatorNotAvailable, .coordinatorLoadInProgress, .networkException:

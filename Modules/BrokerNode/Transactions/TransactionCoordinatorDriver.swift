@@ -8,8 +8,8 @@ internal import Replication
 internal import StorageEngine
 internal import Transactions
 
-/// Drives the transaction coordinator of one partition of `__transaction_state`: loads it from the log, writes what it
-/// decides, sends its markers, hands its answers to those who asked, and keeps its time.
+/// Drives the transaction coordinator of one partition of `__transaction_state`. It loads the state from the log,
+/// appends the coordinator's records, sends its markers, delivers its replies and runs its timer.
 final class TransactionCoordinatorDriver {
     private let partition: Partition
     private unowned let shard: BrokerShard
@@ -20,10 +20,10 @@ final class TransactionCoordinatorDriver {
     private let timer = DeadlineTimer()
     private(set) var isLoaded = false
     private var isStopped = false
-    /// The one that is being taken, and those that came of it.
+    /// The event being handled, followed by the events that it caused.
     private var events = Deque<TransactionEvent>()
     private var deliveries: [MarkerTicket: MarkerDelivery] = [:]
-    /// Records of the log that this version does not know; kept in the log, skipped here.
+    /// The number of records of a type unknown to this version. They stay in the log and are skipped here.
     private(set) var unknownRecordCount: UInt64 = 0
 
     init(partition: Partition, shard: BrokerShard) {
@@ -32,7 +32,7 @@ final class TransactionCoordinatorDriver {
         coordinator = TransactionCoordinator(limits: shard.limits.transactions)
     }
 
-    /// Transactions that have ended and whose partitions do not all have their markers.
+    /// The number of ended transactions whose markers are still being delivered.
     var deliveryCount: Int { deliveries.count }
 
     /// Puts a request to the coordinator; `reply` is called once, in this round or a later one.
@@ -43,7 +43,7 @@ final class TransactionCoordinatorDriver {
         step(.requested(token, request))
     }
 
-    /// This broker does not coordinate these transactions any more; everything pending is answered so.
+    /// Stops coordinating these transactions. Pending requests are told that this broker is not the coordinator.
     func stop() {
         isStopped = true
         step(.resigned)
@@ -56,8 +56,8 @@ final class TransactionCoordinatorDriver {
 
     private func step(_ event: TransactionEvent) {
         events.append(event)
-        // Performing an effect can lead to the next event. It waits until all effects are performed: records are appended in the
-        // order that the coordinator has given them.
+        // An effect can cause another event. That event waits until all current effects are performed, so that records
+        // are appended in the order in which the coordinator produced them.
         guard events.count == 1 else { return }
         while let event = events.first {
             coordinator.step(event, at: shard.now, wall: shard.wallClock, into: &effects)
@@ -99,8 +99,8 @@ final class TransactionCoordinatorDriver {
 
     // MARK: Loading
 
-    /// Replays the partition, then serves: once all is committed, because a decision that is not could be gone with this
-    /// leader.
+    /// Replays the partition, and starts serving once all of it is committed. An uncommitted decision could be lost
+    /// with this leader.
     func load() {
         shard.replay(
             partition, while: { [weak self] in self?.isStopped == false },

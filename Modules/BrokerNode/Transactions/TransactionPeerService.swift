@@ -7,8 +7,8 @@ internal import Transport
 internal import WireProtocol
 
 extension AdminService {
-    /// Answers other brokers' coordinators and leaders. Both are on the way of a produce or a commit, so they run on the
-    /// loop of the connection, without a task.
+    /// Registers the methods that other brokers call to write markers and verify transactions. Both are on the path of
+    /// a produce or a commit, so they run on the connection's loop without a task.
     func registerTransactions(in service: inout RPCService) {
         service.raw(TransactionPeers.writeMarkers) { [shards] call in
             Self.serve(call) { (request: TransactionPeers.WriteMarkersRequest) in

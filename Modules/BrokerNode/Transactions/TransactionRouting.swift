@@ -13,7 +13,7 @@ extension BrokerShard {
         return PartitionID(topic: topic.id, index: index)
     }
 
-    /// Puts a request to the coordinator of `id` where it runs on this broker; else the client has come to the wrong one.
+    /// Submits a request to the coordinator of `id`, or replies `notCoordinator` if that is not on this broker.
     func askTransaction(
         _ id: TransactionalID, _ request: TransactionRequest, then reply: @escaping (TransactionReply) -> Void
     ) {
@@ -25,7 +25,8 @@ extension BrokerShard {
         _ request: TransactionRequest, to index: PartitionIndex, reply: @escaping (TransactionReply) -> Void
     ) {
         guard let coordinatorDriver = transactions[index] else { return reply(request.refused(.notCoordinator)) }
-        // The leader of a new partition may have heard of it earlier. A partition unknown here would get no marker at the end.
+        // A new partition's leader may learn of it before this broker does. A partition unknown here would get no
+        // marker, so the client has to retry.
         if case .addPartitions(let content) = request,
             !content.partitions.allSatisfy({ resolve($0.topic, $0.partition.rawValue).id != nil })
         {

@@ -12,15 +12,15 @@ struct TransactionVerification: Sendable {
     let producerID: ProducerID
     let producerEpoch: ProducerEpoch
     let partitions: [TopicPartition]
-    /// The client is one of `transaction.version` 2: partitions become part of its transaction by being written to.
+    /// Whether writing to a partition adds it to the transaction, as with `transaction.version` 2.
     let adds: Bool
 }
 
 extension BrokerShard {
     private static let verificationMilliseconds: Int64 = 5_000
 
-    /// Asks the coordinator, here or at another broker; `reply` gets a code for each partition, in order, nil for one that
-    /// is part of the ongoing transaction.
+    /// Asks the coordinator, on this or another broker. `reply` gets a code for each partition, in order. Nil means
+    /// that the partition is part of the ongoing transaction.
     func verifyTransaction(_ verification: TransactionVerification, then reply: @escaping ([ErrorCode?]) -> Void) {
         let all = { (code: ErrorCode) in reply(verification.partitions.map { _ in code }) }
         guard let partition = coordinatorPartition(of: TransactionalID(verification.transactionalID)),
@@ -43,7 +43,7 @@ extension BrokerShard {
         }
     }
 
-    /// As `verifyTransaction`, from the coordinators of this broker alone.
+    /// Like `verifyTransaction`, but only asks the coordinators on this broker.
     func verifyTransactionHere(_ verification: TransactionVerification, then reply: @escaping ([ErrorCode?]) -> Void) {
         let id = TransactionalID(verification.transactionalID)
         let producer = ProducerIdentity(verification.producerID, verification.producerEpoch)
