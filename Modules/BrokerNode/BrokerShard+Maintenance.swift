@@ -99,7 +99,7 @@ extension BrokerShard {
         do throws(DiskFault) {
             try directory.note(fault, on: disk)
         } catch {
-            logger.error("the reserve of space cannot be given up: error \(error.errno)", limitedBy: "reserve")
+            logger.error("the reserved space cannot be released: error \(error.errno)", limitedBy: "reserve")
         }
         logDirectory = directory
         guard directory.health != before else { return }
@@ -140,7 +140,7 @@ extension BrokerShard {
         }
         logDirectory = directory
         guard DirectoryHealth(directory.health) != .healthy else {
-            logger.notice("space is back: appends are taken again")
+            logger.notice("space is back: appends are accepted again")
             return broadcastHealth()
         }
         checkSpaceLater()
@@ -328,7 +328,7 @@ extension BrokerShard {
         do throws(DiskFault) {
             try CleanShutdown.leave(epoch, on: disk)
         } catch {
-            logger.error("the stop cannot be noted as clean: \(error.operation) failed with error \(error.errno)")
+            logger.error("the clean shutdown cannot be recorded: \(error.operation) failed with error \(error.errno)")
         }
     }
 }

@@ -82,7 +82,7 @@ extension BrokerShard {
         let partition = lost.replay.partition
         guard let peer = lost.peers.first else {
             guard !lost.mayComeBack else { return retry() }
-            logger.error("\(partition.folder): no replica has offsets \(lost.missing): what they said is forgotten")
+            logger.error("\(partition.folder): no replica has offsets \(lost.missing): skipping their records")
             return replayPiece(lost.replay, at: lost.missing.upperBound)
         }
         fetchLog(

@@ -161,7 +161,7 @@ def test_keys_come_by_https_from_whom_the_system_trusts(provider, tmp_path):
             try:
                 assert guarded.takes(provider.token("ann")) == is_read
                 if not is_read:
-                    guarded.node.says("the keys of tokens cannot be read")
+                    guarded.node.says("the token signing keys cannot be read")
             finally:
                 guarded.node.close()
     finally:

@@ -58,7 +58,7 @@ extension RPCError {
     static func ledElsewhere(_ topic: String, _ index: PartitionIndex) -> RPCError {
         RPCError(
             kafka: .notLeaderOrFollower, "\(topic)-\(index) has changed its leader",
-            remedy: "Try again in a moment; 'myelin partition list' shows who leads.")
+            remedy: "Try again in a moment; 'myelin partition list' shows the leaders.")
     }
 
     /// No broker is registered with this id.

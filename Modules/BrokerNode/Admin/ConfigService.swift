@@ -65,7 +65,7 @@ extension AdminService {
         part.localOnly = true
         let response = try await peers.ask(broker, in: await image(), Admin.configDescribe, part)
         guard let only = response.resources.first else {
-            throw RPCError(.internalFault, "broker \(broker) says nothing about itself")
+            throw RPCError(.internalFault, "broker \(broker) did not describe its settings")
         }
         return only
     }
@@ -185,8 +185,8 @@ extension AlterConfigs.Change {
         case .subtract: operation = .subtract
         case .unspecified:
             throw RPCError(
-                .invalidRequest, "it is not said how \(alteration.name) is to change",
-                remedy: "Say set, delete, append or subtract.")
+                .invalidRequest, "the request has no operation for \(alteration.name)",
+                remedy: "Use set, delete, append or subtract.")
         }
         self.init(operation, name: alteration.name, value: operation == .delete ? nil : alteration.value)
     }

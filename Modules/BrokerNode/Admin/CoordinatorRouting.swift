@@ -67,7 +67,7 @@ extension AdminService {
             for (place, outcome) in zip(mine, try await here(mine.map { ids[$0] })) { found[place] = outcome }
         }
         return zip(ids, found).map { id, outcome in
-            outcome ?? failed(id, RPCError(.internalFault, "the coordinator left it out"))
+            outcome ?? failed(id, RPCError(.internalFault, "the coordinator's response does not include it"))
         }
     }
 

@@ -172,7 +172,7 @@ extension Doctor {
             guard !offline.isEmpty else { return nil }
             return finding(
                 .offlinePartitions, .critical, "topic \(topic.name)",
-                "Nobody leads \(list(offline, of: topic)): nothing can be read or written there.",
+                "There is no leader for \(list(offline, of: topic)): nothing can be read or written there.",
                 brokersToStart(
                     of: topic, offline,
                     otherwise: "The brokers run, and none is known to have every record:"
@@ -259,9 +259,9 @@ extension Doctor {
                 "Broker \(loss.electedLeader) was made leader of \(place) by order, though it may lack records (epoch"
                     + " \(loss.leaderEpoch)). \(extent(of: loss))",
                 loss.awaited.isEmpty
-                    ? ended ? "Nothing is to be done." : "Tell those who read and write the topic."
+                    ? ended ? "Nothing is to be done." : "Tell the topic's producers and consumers."
                     : "\(list(loss.awaited)) may still have them: copy \(place) from there before it is started. Then start it,"
-                        + " so that it tells what it had, and tell those who use the topic.",
+                        + " so that it reports what it had, and tell the topic's users.",
                 command: "myelin topic consume \(InternalTopic.lossManifest.name)")
         }
     }
@@ -291,7 +291,7 @@ extension Doctor {
         if !loss.groups.isEmpty {
             let more = loss.groups.count - Self.namedGroupCountMax + Int(loss.leftOutGroupCount)
             let names = loss.groups.prefix(Self.namedGroupCountMax).map(\.group).joined(separator: ", ")
-            sentences.append("Had read beyond: \(names)\(more > 0 ? " and \(more) more" : "").")
+            sentences.append("Groups that had read lost records: \(names)\(more > 0 ? " and \(more) more" : "").")
         }
         return sentences.joined(separator: " ")
     }
@@ -310,7 +310,7 @@ extension Doctor {
         return [
             finding(
                 .leaderBalance, .info, "cluster",
-                "\(misled) of \(partitions.count) partitions are led by another than their preferred leader: load lies"
+                "\(misled) of \(partitions.count) partitions are not led by their preferred leader: load is spread"
                     + " unevenly.",
                 "Give leadership back.", command: "myelin partition elect-leader --all")
         ]

@@ -181,7 +181,7 @@ extension Doctor {
                 .strayFolders, .info, broker,
                 "\(size >> 20) MiB of \(folder) are in \(facts.strays.count) folders that belong to no partition: what"
                     + " \(broker) had when its replicas were moved away or its topics deleted without it.",
-                "Delete the folders that end in .stray once nobody misses their records; the largest is \(largest).",
+                "Delete the folders that end in .stray once their records are no longer needed; the largest is \(largest).",
                 command: "du -sh \(folder)/*.stray")
         ]
     }

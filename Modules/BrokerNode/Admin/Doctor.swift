@@ -195,7 +195,7 @@ extension Doctor {
         facts.shards.flatMap(\.overdueTransactions).sorted { $0.id < $1.id }.map { transaction in
             finding(
                 .openTransactions, .warning, "transactional id \(transaction.id)",
-                "The transaction of \(transaction.id) is \(transaction.state) past its time-out: those who read"
+                "The transaction of \(transaction.id) is \(transaction.state) past its time-out: consumers of"
                     + " committed records wait behind it.",
                 "See which partitions it holds open, and whether they have leaders.",
                 command: "myelin txn describe \(transaction.id)")

@@ -104,7 +104,7 @@ extension Admin.Finding {
             $0.check = DoctorCheck.unreachableBrokers.rawValue
             $0.severity = .error
             $0.subject = "broker \(id)"
-            $0.summary = "Broker \(id) has not examined itself: \(error.message)."
+            $0.summary = "Broker \(id) did not run its checks: \(error.message)."
             $0.remedy = "Look at its log; ask it alone for more."
         }
     }
@@ -154,7 +154,7 @@ extension DoctorCheck {
         case .strayFolders: "Every folder belongs to a partition."
         case .groupLag: "No group is about to lose records that it has not read."
         case .clock: "No record is from the future."
-        case .settingsWithoutEffect: "Every setting that is set counts."
+        case .settingsWithoutEffect: "Every configured setting has an effect."
         case .unknownVariables: "Every variable names a setting."
         case .accessControl: "Access rules, where there are any, hold for everybody."
         case .quorum: "The controllers have a leader and keep up."

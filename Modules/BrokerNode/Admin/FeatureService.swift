@@ -45,7 +45,7 @@ extension AdminService {
         }
         guard let onStopRequest else {
             throw RPCError(
-                .notSupported, "broker \(identity.id) runs inside a process that does not let itself be stopped so",
+                .notSupported, "broker \(identity.id) runs inside a process that cannot be stopped over RPC",
                 remedy: "Stop the process with SIGTERM.")
         }
         if !request.validateOnly { onStopRequest() }

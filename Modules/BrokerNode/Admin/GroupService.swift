@@ -144,7 +144,8 @@ extension AdminService {
     private func check(_ words: [String], among known: [String], _ noun: String) throws(RPCError) {
         for word in words where !known.contains(where: { $0.lowercased() == word.lowercased() }) {
             throw RPCError(
-                .invalidRequest, "'\(word)' is no \(noun) of a group", remedy: "Say \(known.joined(separator: ", ")).")
+                .invalidRequest, "'\(word)' is not a valid group \(noun)",
+                remedy: "Use \(known.joined(separator: ", ")).")
         }
     }
 }

@@ -13,7 +13,7 @@ extension AdminService {
         case .unclean: kind = .unclean
         case .unspecified:
             throw RPCError(
-                .invalidRequest, "it is not said how leaders are elected", remedy: "Say preferred or unclean.")
+                .invalidRequest, "the request has no election type", remedy: "Use preferred or unclean.")
         }
         let before = await image()
         let partitions = request.partitions.isEmpty ? nil : try references(request.partitions, in: before)

@@ -25,7 +25,7 @@ extension BrokerShard {
         guard let mechanism = served.first(where: { $0.rawValue == request.mechanism }) else {
             return call.fail(
                 RPCError(
-                    .refused, "nobody can log in by '\(request.mechanism)' here",
+                    .refused, "the mechanism '\(request.mechanism)' is not enabled here",
                     remedy: "Use \(served.map(\.rawValue).joined(separator: " or "))."))
         }
         var server = call.exchange ?? SaslServer(mechanism, nonce: SaslNonce.make())
@@ -41,7 +41,7 @@ extension BrokerShard {
         let isTaken = logins?.receive(request.message.array, by: server, for: self) { shard, checked in
             shard.proceed(checked, mechanism, call)
         }
-        if isTaken != true { call.fail(RPCError(.overloaded, "too many log in at once", remedy: "Try again.")) }
+        if isTaken != true { call.fail(RPCError(.overloaded, "too many logins are in progress", remedy: "Try again.")) }
     }
 
     private func proceed(_ checked: LoginWorker.Answer, _ mechanism: SaslMechanism, _ call: RPCCall) {

@@ -83,7 +83,7 @@ extension AdminService {
         _ number: Int, of response: Admin.OffsetLookupResponse
     ) -> Result<PartitionAnswer, RPCError> {
         guard response.answers.indices.contains(number) else {
-            return .failure(RPCError(.internalFault, "the leader left a question out"))
+            return .failure(RPCError(.internalFault, "the leader's response is incomplete"))
         }
         let answer = response.answers[number]
         if let error = answer.error { return .failure(error) }

@@ -27,7 +27,7 @@ extension AdminService {
         guard request.target.kind != .unspecified else {
             throw RPCError(
                 .invalidRequest, "the reset has no target",
-                remedy: "Say earliest, latest, an offset, a time, a shift, a duration or current.")
+                remedy: "Use earliest, latest, an offset, a time, a shift, a duration or current.")
         }
         let image = await image()
         let coordinator = try coordinator(of: request.groupID, in: image)
@@ -118,7 +118,7 @@ extension AdminService {
             case .failure(.nothingCommitted):
                 $0.error = RPCError(
                     .refused, "nothing is committed for \(question.partition)",
-                    remedy: "Say earliest, latest, an offset or a time.")
+                    remedy: "Use earliest, latest, an offset or a time.")
             case .failure(.look(let error)): $0.error = error
             }
             if $0.error != nil { $0.newOffset = question.previous ?? Offset(-1) }

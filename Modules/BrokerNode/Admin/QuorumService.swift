@@ -138,7 +138,7 @@ extension AdminService {
         let directory = try directory(of: request, among: known)
         switch request.action {
         case .unspecified:
-            throw RPCError(.invalidRequest, "it is not said whether to add, to remove or to move a voter")
+            throw RPCError(.invalidRequest, "the request does not say whether to add, remove or move a voter")
         case .add:
             return .addVoter(
                 .with {
@@ -171,12 +171,12 @@ extension AdminService {
             guard let named = mine.first(where: { "\($0)" == request.directoryID }) else {
                 throw RPCError(
                     .notFound, "no controller \(request.nodeID) has the data folder \(request.directoryID)",
-                    remedy: "'myelin cluster controllers' shows who is there.")
+                    remedy: "'myelin cluster controllers' lists the controllers.")
             }
             return named
         }
         guard let only = mine.first else {
-            let seeControllers = "'myelin cluster controllers' shows who is there."
+            let seeControllers = "'myelin cluster controllers' lists the controllers."
             throw RPCError(
                 .notFound, "no controller \(request.nodeID) follows the quorum",
                 remedy: request.action == .add ? "Start it first; \(seeControllers)" : seeControllers)
@@ -184,7 +184,7 @@ extension AdminService {
         guard mine.count == 1 else {
             throw RPCError(
                 .refused, "\(mine.count) controllers have the id \(request.nodeID)",
-                remedy: "Say which with --directory; 'myelin cluster controllers' shows them.")
+                remedy: "Choose one with --directory; 'myelin cluster controllers' shows them.")
         }
         return only
     }

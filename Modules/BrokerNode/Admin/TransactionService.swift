@@ -14,7 +14,7 @@ extension AdminService {
             guard let state = TransactionState(named: name) else {
                 let known = TransactionState.allCases.map(\.description).joined(separator: ", ")
                 throw RPCError(
-                    .invalidRequest, "'\(name)' is no state of a transaction", remedy: "Say \(known).")
+                    .invalidRequest, "'\(name)' is not a valid transaction state", remedy: "Use \(known).")
             }
             filter.states.append(state)
         }

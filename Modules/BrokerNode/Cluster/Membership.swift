@@ -83,7 +83,7 @@ package final class Membership {
         shard.schedule(afterMilliseconds: milliseconds) { [weak self] in self?.left() }
         shard.schedule(afterMilliseconds: Self.silenceMilliseconds) { [weak self] in
             guard let self, !hasHeard else { return }
-            shard.logger.warning("no controller answers: stopping without being let go")
+            shard.logger.warning("no controller answers: stopping without a controlled shutdown")
             left()
         }
         sendHeartbeat()
@@ -212,7 +212,7 @@ package final class Membership {
                 shard.logger.warning("registering again: \(refusal)", limitedBy: "registration")
                 register()
             case .failure(let failure):
-                shard.logger.warning("no controller takes the heartbeat: \(failure)", limitedBy: "heartbeat")
+                shard.logger.warning("no controller accepts the heartbeat: \(failure)", limitedBy: "heartbeat")
                 guard !leaving.isEmpty else { return }
                 // A standalone node has no other controller to wait for. In a cluster, retry with the next one.
                 shard.controller == nil ? beatSoon(afterMilliseconds: Self.retryMilliseconds) : left()

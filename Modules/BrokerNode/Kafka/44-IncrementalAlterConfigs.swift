@@ -8,7 +8,7 @@ extension BrokerShard {
     /// Changes single settings of each resource (KIP-339).
     func incrementalAlterConfigs(_ request: IncrementalAlterConfigsRequest, _ context: RequestContext) {
         guard request.resources.allSatisfy({ $0.configs.allSatisfy { (0...3).contains($0.configOperation) } }) else {
-            return answerAlter(request, context) { _ in (.invalidRequest, "an operation is 0 to 3") }
+            return answerAlter(request, context) { _ in (.invalidRequest, "the operation must be between 0 and 3") }
         }
         let resources = request.resources.map { resource in
             (

@@ -22,7 +22,7 @@ extension BrokerShard {
                 switch (change, result) {
                 case (nil, _):
                     answer.errorCode = ErrorCode.unsupportedSASLMechanism.rawValue
-                    answer.errorMessage = "there are SCRAM-SHA-256 (1) and SCRAM-SHA-512 (2)"
+                    answer.errorMessage = "the mechanism must be SCRAM-SHA-256 (1) or SCRAM-SHA-512 (2)"
                 case (_, .failure(let failure)):
                     (answer.errorCode, answer.errorMessage) = (failure.kafkaCode.rawValue, failure.description)
                 case (_, .success):

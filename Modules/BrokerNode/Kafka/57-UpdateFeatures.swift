@@ -11,7 +11,7 @@ extension BrokerShard {
         var updates: [FeatureUpdate] = []
         for update in request.featureUpdates {
             guard let direction = Self.direction(of: update, context) else {
-                let problem = "\(update.upgradeType) is no type of upgrade"
+                let problem = "\(update.upgradeType) is not a valid upgrade type"
                 return respond(request, context, .invalidRequest, problem, outcomes: [])
             }
             updates.append(

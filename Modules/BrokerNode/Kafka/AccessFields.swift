@@ -41,13 +41,13 @@ extension AccessControlEntry {
             throw InvalidAccessField("there is no resource type \(fields.resourceType)")
         }
         guard let match = ResourcePattern.Match(rawValue: fields.resourcePatternType) else {
-            throw InvalidAccessField("a rule has a literal or a prefixed pattern")
+            throw InvalidAccessField("the pattern type must be literal or prefixed")
         }
         guard let operation = AccessOperation(rawValue: fields.operation) else {
             throw InvalidAccessField("there is no operation \(fields.operation)")
         }
         guard let permission = Permission(rawValue: fields.permissionType) else {
-            throw InvalidAccessField("a rule allows or denies")
+            throw InvalidAccessField("the permission must be allow or deny")
         }
         self.init(
             permission, operation, on: ResourcePattern(kind, fields.resourceName, match),

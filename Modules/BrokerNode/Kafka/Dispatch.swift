@@ -58,7 +58,7 @@ extension BrokerShard {
     ) {
         let client = header.clientID ?? ""
         logger.error(
-            "client '\(client)' sends \(frame.count) bytes to \(api), which takes \(otherRequestByteCountMax): it is cut off",
+            "client '\(client)' sends \(frame.count) bytes to \(api), and the limit is \(otherRequestByteCountMax): disconnecting it",
             limitedBy: "request too large")
         connection.reject(.malformedRequest)
     }

@@ -44,7 +44,7 @@ extension ReassignmentRefusal {
         case .duplicate: "the request names the partition more than once"
         case .invalidAssignment(let problem): problem.description
         case .replicationFactor(let current, let asked):
-            "it has \(current) replicas, \(asked) are asked for, and the request does not allow another number"
+            "it has \(current) replicas, \(asked) are asked for, and the request may not change that number"
         case .notUnderWay: "no move of it is under way"
         case .losesInSyncReplicas: "every replica that has all acknowledged records would leave"
         case .brokerIsFull(let shortage): shortage.description
@@ -74,7 +74,7 @@ extension DrainBrokerRefusal {
 
     var remedy: String {
         switch self {
-        case .unknownBroker: "'myelin cluster brokers' shows who is."
+        case .unknownBroker: "'myelin cluster brokers' lists the registered brokers."
         case .tooFewBrokers: "Add a broker first, or give the topics fewer replicas with 'myelin partition move'."
         case .levelTooLow: "Raise it with 'myelin cluster upgrade --finalize'."
         }
@@ -92,13 +92,13 @@ extension UnregisterBrokerRefusal {
     var message: String {
         switch self {
         case .unknownBroker(let id): "broker \(id) is not registered"
-        case .hasReplicas(let topic): "the broker still stores replicas, of topic '\(topic)' for one"
+        case .hasReplicas(let topic): "the broker still stores replicas, for example of topic '\(topic)'"
         }
     }
 
     var remedy: String {
         switch self {
-        case .unknownBroker: "'myelin cluster brokers' shows who is."
+        case .unknownBroker: "'myelin cluster brokers' lists the registered brokers."
         case .hasReplicas: "Drain it first: 'myelin cluster drain'."
         }
     }
@@ -121,11 +121,11 @@ extension UpdateFeatureRefusal {
             "level \(level) is not among \(supported.levelMin) to \(supported.levelMax), which the controller supports"
         case .unsupportedByBroker(let id): "broker \(id) does not support the level: upgrade or unregister it first"
         case .unsupportedByController(let id):
-            "controller \(id) does not support the level, or is not there to say: upgrade, start or remove it first"
-        case .downgrade(let current): "it is at level \(current), and the request does not allow to go down"
+            "controller \(id) does not support the level, or is unreachable: upgrade, start or remove it first"
+        case .downgrade(let current): "it is at level \(current), and the request does not allow a downgrade"
         case .factsInUse(let current):
             "it stays at level \(current): the metadata holds facts, such as a second broker, that the lower level lacks"
-        case .unsafeDowngrade: "no feature can go down with a loss"
+        case .unsafeDowngrade: "unsafe downgrades are not supported"
         case .duplicate: "the request names the feature more than once"
         case .required: "the feature cannot be turned off"
         }

@@ -310,10 +310,10 @@ extension AlterConfigRefusal {
         switch self {
         case .agreedByAll(let name):
             "all brokers must agree on \(name): change it for all of them (broker \"\"), and do not remove it"
-        case .unsupportedResource(let kind): "\(kind) has no settings here; topics and brokers have"
+        case .unsupportedResource(let kind): "\(kind) has no settings here; only topics and brokers do"
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .illegalTopicName(let problem): problem.description
-        case .invalidBrokerID(let text): "'\(text)' is no broker id"
+        case .invalidBrokerID(let text): "'\(text)' is not a valid broker id"
         case .unknownBroker(let id): "there is no broker \(id)"
         case .setting(let error): error.description
         case .nullValue(let name): "\(name) has no value"
@@ -335,10 +335,10 @@ extension DescribeConfigRefusal {
 
     var message: String {
         switch self {
-        case .unsupportedResource(let kind): "\(kind) has no settings here; topics and brokers have"
+        case .unsupportedResource(let kind): "\(kind) has no settings here; only topics and brokers do"
         case .illegalTopicName(let problem): problem.description
         case .unknownTopic(let name): "there is no topic '\(name)'"
-        case .invalidBrokerID(let text): "'\(text)' is no broker id"
+        case .invalidBrokerID(let text): "'\(text)' is not a valid broker id"
         case .otherBroker(let id): "ask broker \(id) itself for its settings"
         }
     }

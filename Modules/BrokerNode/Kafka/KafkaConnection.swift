@@ -98,7 +98,7 @@ package final class KafkaConnection: FrameHandler {
                 shard.audit(
                     AuditEvent(
                         AuditEvent.login, by: client, at: shard.wallClock, .failed,
-                        detail: "ssl.principal.mapping.rules make no user of \(certificate.name)"))
+                        detail: "ssl.principal.mapping.rules give no user for \(certificate.name)"))
                 return reject(.loginFailed)
             }
             (client.principal, client.proof) = (principal, .certificate)

@@ -143,7 +143,7 @@ final class CatchUpDriver {
             let log = round.partition.log
             guard BatchRun(bytes).beginsWithEnd(of: log.latestEpoch, at: log.writtenOffset) else {
                 shard.logger.error(
-                    "\(round.partition.folder): the log of broker \(peer) is another one at offset \(last)")
+                    "\(round.partition.folder): the log of broker \(peer) diverges from this one at offset \(last)")
                 return refused(round)
             }
             copy(round, from: peer, upTo: end)
@@ -212,7 +212,7 @@ final class CatchUpDriver {
         } catch ReplicatedAppendRefusal.failed {
             return .faulty
         } catch {
-            shard.logger.error("\(partition.folder): records of another replica cannot be taken over: \(error)")
+            shard.logger.error("\(partition.folder): records from another replica cannot be appended: \(error)")
         }
         return partition.log.writtenOffset > before ? .taken : .unfit
     }

@@ -157,7 +157,7 @@ package final class Repairer {
         damaged.restsUntil = shard.now.advanced(byMilliseconds: damaged.pauseMilliseconds)
         damaged.pauseMilliseconds = min(2 * damaged.pauseMilliseconds, Self.pauseMillisecondsMax)
         shard.logger.warning(
-            "\(partition.folder): \(partition.log.damages.count) damaged ranges are left, as no other replica could give them",
+            "\(partition.folder): \(partition.log.damages.count) damaged ranges are left, because no other replica could supply them",
             limitedBy: "repair")
         scheduleTurn(afterMilliseconds: 0)
     }
@@ -249,7 +249,9 @@ extension BrokerShard {
         withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
     ) {
         guard let reader = repairer.reader, let rpc = image.broker(peer)?.rpc else {
-            schedule(afterMilliseconds: 0) { done(.failure(RPCError(.unavailable, "broker \(peer) answers nowhere"))) }
+            schedule(afterMilliseconds: 0) {
+                done(.failure(RPCError(.unavailable, "broker \(peer) has no RPC address")))
+            }
             return
         }
         let request = Replicas.FetchLogRequest.with {

@@ -222,7 +222,7 @@ final class Scrubber: @unchecked Sendable {
         do throws(DiskFault) {
             try position.store(on: disk)
         } catch {
-            log.warning("the place of the scrub cannot be noted: error \(error.errno)", limitedBy: "scrub")
+            log.warning("the scrub position cannot be saved: error \(error.errno)", limitedBy: "scrub")
         }
     }
 }

@@ -99,7 +99,7 @@ extension BrokerShard {
         partition.discarded()
         (partition.mustAskPeers, partition.isDoubtful, partition.unmendableIn) = (true, false, nil)
         logger.notice(
-            "\(partition.folder): copied anew, as the leader has compacted what is damaged here and cannot mend it")
+            "\(partition.folder): copying the log again, because the leader has compacted the damaged range")
     }
 
     /// Wraps `reply` so that an acceptance becomes a failure while the log has damage.

@@ -215,7 +215,7 @@ extension Replicator {
         if case .committed(_, let inSync) = outcome {
             if let before { metrics.inSyncChanged(from: before, to: inSync.count) }
             shard.logger.notice(
-                "\(partition.folder): in sync are now \(inSync.map(\.description).joined(separator: ", "))",
+                "\(partition.folder): the in-sync replicas are now \(inSync.map(\.description).joined(separator: ", "))",
                 limitedBy: "in-sync sets")
         }
     }

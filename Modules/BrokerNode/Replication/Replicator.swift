@@ -326,7 +326,7 @@ package final class Replicator {
         do throws(DecodeError) {
             reply = try payload.decoded()
         } catch {
-            shard.logger.error("broker \(broker.id) answers what does not decode: \(error)", limitedBy: "replication")
+            shard.logger.error("broker \(broker.id) sent an invalid reply: \(error)", limitedBy: "replication")
             links?.close(broker.id)
             return happened(.lost(broker.id))
         }

@@ -33,7 +33,7 @@ actor LoginWorker {
                 TokenRules(settings), refreshMilliseconds: Int64(settings[.tokenKeysRefreshMilliseconds]),
                 keys: { try await TokenKeySource(address).read() },
                 report: {
-                    log.error("the keys of tokens cannot be read from \(address): \($0)", limitedBy: "token keys")
+                    log.error("the token signing keys cannot be read from \(address): \($0)", limitedBy: "token keys")
                 })
         }
     }

@@ -6,7 +6,7 @@ internal import Transport
 /// The location of the keys that verify tokens (`sasl.oauthbearer.jwks.endpoint.url`). Clients cannot influence it.
 enum TokenKeySource {
     struct Unsupported: Error, CustomStringConvertible {
-        var description: String { "only https:// and file:// are read" }
+        var description: String { "only https:// and file:// URLs are supported" }
     }
 
     case file(URL)
