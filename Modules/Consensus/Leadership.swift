@@ -5,27 +5,29 @@ internal import Primitives
 /// What a leader knows of another replica.
 struct Replica: Sendable {
     enum Mode: Sendable {
-        /// Where the logs part is unknown: one empty append at a time asks.
+        /// The leader does not know where the logs diverge, and probes with one empty append at a time.
         case probe
-        /// Appends are sent before the former ones are answered.
+        /// Appends are pipelined: each is sent without waiting for the previous answer.
         case replicate
-        /// What it needs is not in memory any more.
+        /// The entries that the replica needs are no longer in memory, so it is sent a snapshot.
         case snapshot(SnapshotTransfer)
     }
 
-    /// The directory is learned from the first answer where the quorum does not say it.
+    /// If the voter set has no directory for the replica, the leader learns it from the replica's first answer.
     var key: ReplicaKey
-    /// Durable there, and equal to the leader's log.
+    /// Before this offset the replica's log is durable and equal to the leader's.
     var durableEnd = Offset.zero
     /// Where the next entries to send begin.
     var next: Offset
     var mode = Mode.probe
-    /// Ends of the appends on their way, ascending.
+    /// End offsets of the appends in flight, ascending.
     var inFlight: [Offset] = []
-    /// How many may be on their way. After a refusal it grows with what is acknowledged: messages that overtake one another
-    /// are refused, and were each refusal followed by all that may be in flight, they would breed.
+    /// How many appends may be in flight. A rejection resets it to one, and it doubles with each
+    /// acknowledgement. Appends that overtake one another are rejected, so resending a full window
+    /// after each rejection would multiply the messages.
     private(set) var window = Int.max
-    /// Questions do not count: a voter that is looked for at a wrong address goes on asking who leads.
+    /// When the replica last answered the leader. Its own requests do not count: a voter that the leader cannot reach,
+    /// because it has the wrong address, still keeps asking for the leader.
     var lastAnswered: Instant
     var confirmedRound: UInt64 = 0
 
@@ -47,9 +49,9 @@ struct Replica: Sendable {
 /// A snapshot on its way to a follower, one chunk at a time.
 struct SnapshotTransfer: Sendable {
     let snapshot: RaftSnapshot
-    /// How much of it the follower has written.
+    /// How many bytes of the snapshot the follower has written.
     var position: Int64
-    /// When the chunk from there was asked for or sent.
+    /// When the chunk at `position` was last requested from the driver or sent.
     var since: Instant
     var isReading: Bool
 }
@@ -57,12 +59,12 @@ struct SnapshotTransfer: Sendable {
 /// Reads that one round of heartbeats confirms.
 struct ReadRound: Sendable {
     let number: UInt64
-    /// What was committed when it began.
+    /// The commit offset when the round began.
     let end: Offset
     let tickets: [RaftTicket]
 }
 
-/// A leadership about to be given away. Nothing is appended meanwhile.
+/// A leadership transfer in progress. The leader accepts no proposals during it.
 struct LeadershipTransfer: Sendable {
     let ticket: RaftTicket
     let target: ReplicaKey
@@ -71,23 +73,23 @@ struct LeadershipTransfer: Sendable {
     var isSent = false
 }
 
-/// A change of the quorum on its way.
+/// A change of the voter set in progress.
 struct VoterChangeInFlight: Sendable {
     enum Step: Sendable {
         case set(Voter)
         case remove(ReplicaKey)
     }
 
-    /// nil where nobody asked: the leader writes down what it has learned.
+    /// nil if the leader started the change itself, to record the voters' directories.
     let ticket: RaftTicket?
     var steps: [Step]
-    /// The step before is committed with everything before this.
+    /// The offset that must be committed before the next step begins.
     var awaitedEnd: Offset?
     var catchUp: CatchUp?
 }
 
-/// How a new voter comes near enough to the end of the log not to hold up commits (Ongaro, 4.2.1): in rounds, each
-/// up to where the log ended at its beginning, until one takes no longer than an election time-out.
+/// The catch-up of a new voter, so that it will not hold up commits (Ongaro, 4.2.1). Each round replicates up to the
+/// log end at the start of that round. The voter has caught up when a round takes no longer than an election timeout.
 struct CatchUp: Sendable {
     let key: ReplicaKey
     let deadline: Instant
@@ -95,30 +97,32 @@ struct CatchUp: Sendable {
     var roundStart: Instant
 }
 
-/// All that ends with the leadership.
+/// The state that exists only while this node is the leader.
 struct Leadership: Sendable {
-    /// Voters and observers, without this node, in the order in which they came.
+    /// The other voters and the observers, in the order in which they were added.
     var replicas: [Replica] = []
     var heartbeatDeadline = Instant.distantFuture
     /// End of the first entry of this term.
     var firstEnd = Offset.zero
-    /// That entry is committed and handed out: `.becameLeader` was said, reads and changes are allowed.
+    /// Whether the first entry of this term is committed and handed out. From then on `.becameLeader` has been emitted,
+    /// and reads and voter changes are allowed.
     var isEstablished = false
     var uncommittedByteCount = 0
-    /// What was committed at the last two heartbeats. Voters that are well have at least the former, however busy the quorum is.
+    /// The commit offsets at the last two heartbeats. A healthy voter has reached at least the older
+    /// one, however busy the quorum is.
     var committedAtHeartbeats = (former: Offset.zero, latest: Offset.zero)
-    /// Committed at `since` or before, and not on this node's disk when it was looked at last.
+    /// An offset that was committed by `since` but was not on this node's own disk at the last check.
     var overdue: (end: Offset, since: Instant)?
     var round: UInt64 = 0
     /// The round in flight.
     var readRound: ReadRound?
     var waitingReads: [RaftTicket] = []
-    /// Confirmed, and waiting for this node's own state machine.
+    /// Reads that a majority has confirmed and that wait for this node's state machine to catch up.
     var confirmedReads: [(ticket: RaftTicket, end: Offset)] = []
     var transfer: LeadershipTransfer?
     var change: VoterChangeInFlight?
 
-    /// The replica that is this voter.
+    /// The replication state of `voter`.
     func replica(of voter: Voter) -> Replica? { replicas.first { voter.matches($0.key) } }
     func index(of key: ReplicaKey) -> Int? { replicas.firstIndex { $0.key == key } }
     var readCount: Int { waitingReads.count + (readRound?.tickets.count ?? 0) + confirmedReads.count }

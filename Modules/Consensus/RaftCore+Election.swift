@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// Answers to a candidate, each replica's first one.
+/// The answers that a candidate has received. Only the first answer of each replica counts.
 struct Votes: Sendable {
     private(set) var granted: [ReplicaKey] = []
     private(set) var refused: [ReplicaKey] = []
@@ -12,7 +12,7 @@ struct Votes: Sendable {
         if isGranted { granted.append(replica) } else { refused.append(replica) }
     }
 
-    /// Only the votes of the candidate's own quorum count, each disk by itself.
+    /// Only votes from the candidate's own voter set count, and a vote must come from the voter's own directory.
     func isMajority(of voters: VoterSet) -> Bool {
         voters.voters.count { voter in granted.contains { voter.matches($0) } } >= voters.majority
     }
@@ -27,19 +27,19 @@ extension RaftCore {
         electionDeadline = someTime(after: limits.electionTimeoutMilliseconds)
     }
 
-    /// Once to twice as long from now, so that not all stand for election at once.
+    /// A random time between one and two times `milliseconds` from now, so that voters do not all campaign at once.
     private mutating func someTime(after milliseconds: Int64) -> Instant {
         now.advanced(byMilliseconds: milliseconds + Int64(entropy.index(below: Int(milliseconds))))
     }
 
-    /// Where the leader has ended, the next one is elected when the others know it too, and not after a time-out.
+    /// If the leader's process has ended, starts an election soon instead of waiting for the election timeout.
     mutating func peerEnded(_ node: NodeID) {
         guard role == .follower, leader?.id == node else { return }
         leader = nil
         electionDeadline = min(electionDeadline, someTime(after: limits.heartbeatIntervalMilliseconds))
     }
 
-    /// Whether a leader was heard so recently, or is this node, that nobody needs another one (Ongaro, 4.2.3).
+    /// Whether this node is the leader or has heard from one within the election timeout (Ongaro, 4.2.3).
     private var hasLiveLeader: Bool {
         guard role != .leader else { return true }
         guard leader != nil, let lastLeaderContact else { return false }
@@ -48,18 +48,19 @@ extension RaftCore {
 
     // MARK: Campaign
 
-    /// Whether this node stands for election: as a voter, or as one whose removal is not committed. The latter may be the
-    /// only one whose log the others can accept; its own vote does not count (Ongaro, 4.2.2). After a restart little is known
-    /// to be committed, so the set that holds may be any behind that.
+    /// Whether this node may campaign: it is a voter, or its removal is not committed yet. A node that is being removed
+    /// may have the only log that the others can accept; its own vote does not count (Ongaro, 4.2.2). After a restart
+    /// the known commit offset is low, so any voter set after it may be the one in force.
     private var mayCampaign: Bool {
         isVoter || log.votersEnd > commit && log.votes(me.key, from: commit)
     }
 
     mutating func electionTimedOut() {
         resetElectionDeadline()
-        // Its log is about to be another one.
+        // A snapshot is about to replace this node's log.
         guard following.incoming?.isInstalling != true else { return }
-        // Nobody was asked yet: a disk slower than the time-out shall not keep it from ever being a candidate.
+        // The vote requests have not been sent yet. Starting over would keep a node whose disk is slower than the
+        // timeout from ever being a candidate.
         guard role != .candidate || disk.isHardStateDurable else { return }
         leader = nil
         guard !hasStalledDisk else { return role = .follower }
@@ -72,12 +73,12 @@ extension RaftCore {
         votes.count(me.key, true)
         guard !votes.isMajority(of: log.voters) else { return campaign(isTransfer: false) }
         sendToVoters(.preVote(last: log.last), in: term.next)
-        // It may have been removed long ago, and all voters that it knows too.
+        // This node, and every voter that it knows, may have been removed long ago.
         seekLeader(contacts.filter { log.voters[$0] == nil })
     }
 
-    /// Whether a write has taken longer than an election time-out: the disk hangs, or is full, and would hold up what this node
-    /// leads.
+    /// Whether a write has taken longer than an election timeout. The disk then hangs or is full, and this node would
+    /// stall the quorum as its leader.
     private var hasStalledDisk: Bool {
         disk.isWriting(since: now.advanced(byMilliseconds: -limits.electionTimeoutMilliseconds))
     }
@@ -101,13 +102,13 @@ extension RaftCore {
         sendToVoters(.vote(last: log.last, isTransfer: isTransfer), in: term)
     }
 
-    /// The leader wants this node to take over: nobody needs to be asked first.
+    /// Campaigns without a pre-vote, because the leader has asked this node to take over.
     mutating func takeOver() {
         guard role == .follower, isVoter, !hasStalledDisk, following.incoming?.isInstalling != true else { return }
         campaign(isTransfer: true)
     }
 
-    /// A candidate's vote for itself counts like any other, when it is durable.
+    /// A candidate's vote for itself counts only once it is durable.
     mutating func countOwnVote() {
         if disk.isHardStateDurable { countVote(me.key, true) }
     }
@@ -115,7 +116,7 @@ extension RaftCore {
     mutating func countVote(_ voter: ReplicaKey, _ isGranted: Bool) {
         guard role == .candidate else { return }
         votes.count(voter, isGranted)
-        // The requests left when the own vote was durable; a majority without it does not exist before.
+        // Vote requests are sent only after the candidate's own vote is durable, so no majority can exist before that.
         if votes.isMajority(of: log.voters), disk.isHardStateDurable {
             becomeLeader()
         } else if votes.isHopeless(in: log.voters) {
@@ -138,7 +139,7 @@ extension RaftCore {
     // MARK: Vote
 
     mutating func answerPreVote(_ message: RaftMessage, _ last: LogPosition) {
-        // One that was removed and does not know it learns so from the log.
+        // A node that does not know of its own removal learns of it by replicating the log.
         if role == .leader, !log.voters.contains(message.from) { admit(message.from) }
         let isGranted = message.term > term && !hasLiveLeader && last >= log.last
         send(.preVoteReply(candidateTerm: message.term, isGranted: isGranted), to: message.from)
@@ -177,16 +178,17 @@ extension RaftCore {
         resetElectionDeadline()
     }
 
-    /// The sender leads its term; of this node's own term there is no other leader.
+    /// Accepts the sender as the leader of its term.
     ///
-    /// - Returns: false when it is a leader of the past, which is told so.
+    /// - Returns: false if the sender's term is old, which the sender is told, or if this term already
+    ///   has another leader.
     mutating func follow(_ message: RaftMessage) -> Bool {
         guard message.term >= term else {
             let outcome = RaftAppendReply.Outcome.rejected(previous: .zero, hint: .zero)
             send(.appendReply(RaftAppendReply(outcome: outcome, round: 0)), to: message.from)
             return false
         }
-        // Two leaders in one term cannot be; who says so is not believed.
+        // A term cannot have two leaders, so a second node that claims to lead it is ignored.
         guard message.term > term || (role != .leader && (leader == nil || leader == message.from)) else {
             return false
         }

@@ -2,20 +2,20 @@
 
 internal import Primitives
 
-/// What a follower knows of the log of the leader of its term.
+/// What a follower knows about the log of its current leader.
 struct Following: Sendable {
-    /// The logs are equal before this.
+    /// The follower's log equals the leader's before this offset.
     var matchedEnd = Offset.zero
-    /// What the leader was last told to be durable.
+    /// The durable end offset last reported to the leader.
     var acknowledgedEnd = Offset.zero
     /// The last round of read confirmation seen.
     var round: UInt64 = 0
-    /// Survives a change of the leader while it is being installed.
+    /// The snapshot being received. It survives a change of leader while it is being installed.
     var incoming: IncomingSnapshot?
 
     init(matchedEnd: Offset = .zero) { self.matchedEnd = matchedEnd }
 
-    /// Everything that was committed is in the log of every later leader.
+    /// Resets the state for a new term. Committed entries still match, because every later leader has them.
     mutating func newTerm(matchedEnd: Offset) {
         self.matchedEnd = matchedEnd
         acknowledgedEnd = .zero
@@ -26,12 +26,12 @@ struct Following: Sendable {
 /// A snapshot that comes in chunks.
 struct IncomingSnapshot: Sendable {
     let snapshot: RaftSnapshot
-    /// Another node's snapshot at the same place may have other bytes.
+    /// The sender. Another node's snapshot at the same log position may have different bytes.
     let source: ReplicaKey
     var nextPosition: Int64 = 0
-    /// The driver has the next chunk.
+    /// Whether the driver is writing a chunk.
     var isWriting = false
-    /// The driver has the last one.
+    /// Whether the driver has been given the last chunk.
     var isInstalling = false
 }
 
@@ -39,7 +39,7 @@ extension RaftCore {
     mutating func receive(_ append: RaftAppend, from leader: ReplicaKey) {
         let isNewRound = append.round > following.round
         following.round = max(following.round, append.round)
-        // A log that is about to be replaced takes nothing, but the leader hears that somebody is there.
+        // A log that is about to be replaced accepts no entries, but the leader still gets an answer.
         guard following.incoming?.isInstalling != true else { return acknowledge() }
         guard let (previous, entries) = beyondCommitted(append) else { return }
         guard log.contains(previous) else {
@@ -51,11 +51,11 @@ extension RaftCore {
         following.matchedEnd = max(following.matchedEnd, entries.last?.end ?? previous.end)
         let known = min(append.commit, following.matchedEnd)
         if known > commit, log.term(at: known) != nil { commit = known }
-        // The disk answers for new entries; a heartbeat or a read does not wait for it.
+        // New entries are acknowledged once they are durable. Heartbeats and read rounds are answered at once.
         if !hasAppended || isNewRound { acknowledge() }
     }
 
-    /// The message without what is known to be the same because it is committed, and may not be in memory any more.
+    /// The append without its committed entries, which are known to match and may no longer be in memory.
     ///
     /// - Returns: nil for entries that no leader of this term can have.
     private func beyondCommitted(_ append: RaftAppend) -> (previous: LogPosition, entries: ArraySlice<RaftEntry>)? {
@@ -71,9 +71,9 @@ extension RaftCore {
         return (LogPosition(end: commit, term: committedTerm), entries)
     }
 
-    /// Appends what is new, after cutting what another leader left and this one contradicts.
+    /// Appends the new entries, after truncating conflicting entries left by an earlier leader.
     ///
-    /// - Returns: Whether anything was.
+    /// - Returns: Whether anything was appended.
     private mutating func appendFromLeader(_ entries: ArraySlice<RaftEntry>) -> Bool {
         let new = entries.drop { log.contains($0.position) }
         guard let first = new.first else { return false }
@@ -89,7 +89,7 @@ extension RaftCore {
         return true
     }
 
-    /// Tells the leader how much is the same and durable here.
+    /// Tells the leader up to which offset this log matches and is durable.
     private mutating func acknowledge() {
         guard let leader else { return }
         let end = min(following.matchedEnd, disk.durableEnd)
@@ -98,7 +98,7 @@ extension RaftCore {
         send(.appendReply(reply), to: leader)
     }
 
-    /// The disk has more than the leader was told.
+    /// Acknowledges entries that have become durable since the last acknowledgement.
     mutating func acknowledgeDurable() {
         guard role == .follower, leader != nil else { return }
         if min(following.matchedEnd, disk.durableEnd) > following.acknowledgedEnd { acknowledge() }
@@ -109,7 +109,7 @@ extension RaftCore {
     mutating func receive(_ chunk: SnapshotChunk, from source: ReplicaKey) {
         let position = chunk.snapshot.position
         guard following.incoming?.isInstalling != true else { return }
-        // Snapshots hold what is committed, so a log that has their position needs none.
+        // A snapshot holds only committed entries, so a log that contains its position does not need it.
         guard position.end > commit, !log.contains(position) else {
             if position.end > commit { commit = position.end }
             following.matchedEnd = max(following.matchedEnd, commit)
@@ -163,7 +163,7 @@ extension RaftCore {
         askForChunk(of: position, 0, from: incoming.source)
     }
 
-    /// The driver has a newer snapshot: the log before it is needed only by followers that are a little behind.
+    /// Trims the log after the driver has taken a snapshot, keeping a tail for followers that lag slightly.
     mutating func takeSnapshot(_ snapshot: RaftSnapshot) {
         let end = snapshot.position.end
         precondition(end <= handedOut, "a snapshot at \(end), and \(handedOut) is committed")

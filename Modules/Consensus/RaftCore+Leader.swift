@@ -11,12 +11,12 @@ extension RaftCore {
         leadership.heartbeatDeadline = now.advanced(byMilliseconds: limits.heartbeatIntervalMilliseconds)
         leadership.uncommittedByteCount = log.entries(from: commit, upTo: log.last.end).reduce(0) { $0 + $1.byteCount }
         addReplicas()
-        // Entries of former terms are committed by one of this term only (Raft paper, 5.4.2).
+        // Entries of earlier terms are committed only by committing an entry of this term (Raft paper, 5.4.2).
         leadership.firstEnd = append(.leaderChange, recordCount: 1).end
         replicate(on: .heartbeat)
     }
 
-    /// Everything that waits for this leader is refused; its entries stay, for the next leader to judge.
+    /// Refuses every pending request. Uncommitted entries stay in the log; the next leader keeps or truncates them.
     mutating func stepDown(to next: ReplicaKey?) {
         let refusal = RaftRefusal.notLeader(leader: next?.id)
         let ended = leadership
@@ -53,7 +53,7 @@ extension RaftCore {
         replicate(on: .append)
     }
 
-    /// Who else leads. A leader that is not established sends nobody to itself.
+    /// The leader to redirect a caller to. A leader that is not established yet does not name itself.
     var leaderElsewhere: NodeID? { role == .leader ? nil : leader?.id }
 
     @discardableResult
@@ -68,7 +68,7 @@ extension RaftCore {
 
     // MARK: Commit
 
-    /// Counts the disks that have each entry, this node's own only if it votes.
+    /// Commits what a majority of the voters has on disk. The leader's own disk counts only if it is a voter.
     mutating func advanceCommit() {
         let voters = log.voters
         guard role == .leader, !voters.isEmpty else { return }
@@ -82,7 +82,7 @@ extension RaftCore {
         replicate(on: .commit)
     }
 
-    /// The state machine has got more: what waited for that goes on.
+    /// Resumes the work that waited for entries to reach the state machine.
     mutating func leaderHandedOut() {
         if !leadership.isEstablished, handedOut >= leadership.firstEnd {
             leadership.isEstablished = true
@@ -108,13 +108,13 @@ extension RaftCore {
         advanceChange()
         guard role == .leader else { return }
         replicate(on: .heartbeat)
-        // The order may have been lost.
+        // The `.timeoutNow` message may have been lost.
         leadership.transfer?.isSent = false
         advanceTransfer()
     }
 
-    /// A leader that a majority does not hear may have been replaced, and its clients had better ask somebody else
-    /// (Ongaro, 6.2).
+    /// Whether a majority still answers. Otherwise this leader may have been replaced, and must step down so that its
+    /// clients look for the new one (Ongaro, 6.2).
     private var hearsMajority: Bool { log.voters.voters.count { hears($0) } >= log.voters.majority }
 
     /// Whether the voter has answered this leader within an election time-out, or is this node.
@@ -123,8 +123,8 @@ extension RaftCore {
         return voter.matches(me.key) || leadership.replica(of: voter).map { $0.lastAnswered > oldest } ?? false
     }
 
-    /// Whether what the others have made durable has waited for this node's disk for an election time-out. The state machine
-    /// of a leader whose disk hangs, or is full, stands still.
+    /// Whether committed entries have waited an election timeout for this node's own disk. The state machine of a
+    /// leader whose disk hangs or is full makes no progress.
     private mutating func holdsUpCommitted() -> Bool {
         if let overdue = leadership.overdue, disk.durableEnd < overdue.end {
             return now >= overdue.since.advanced(byMilliseconds: limits.electionTimeoutMilliseconds)
@@ -152,7 +152,7 @@ extension RaftCore {
         advanceTransfer()
     }
 
-    /// The wanted voter, or the one that has the most of the log and was heard last.
+    /// The voter to hand over to: `wanted`, or else the one with the longest durable log and the latest answer.
     private func heir(_ wanted: NodeID?) -> ReplicaKey? {
         let candidates = leadership.replicas.filter { replica in
             log.voters.contains(replica.key) && (wanted == nil || wanted == replica.key.id)
@@ -172,7 +172,8 @@ extension RaftCore {
         send(.timeoutNow, to: replica.key)
     }
 
-    /// A leader that has removed itself, or whose disk does not keep up, leaves no gap.
+    /// Steps down and tells the best voter to campaign at once, so that the quorum is not left without a leader. Used
+    /// when the leader has removed itself or its disk has stalled.
     mutating func stopLeading() {
         if let key = heir(nil) { send(.timeoutNow, to: key) }
         stepDown(to: nil)

@@ -2,19 +2,19 @@
 
 internal import Primitives
 
-/// Changes of the quorum, one voter at a time and one after the other is committed, so that any majority of the quorum
-/// before shares a voter with any majority of the one after (Ongaro, chapter 4).
+/// Changes of the voter set. Each step adds or removes one voter and is committed before the next begins, so any
+/// majority of the old set overlaps any majority of the new one (Ongaro, chapter 4).
 extension RaftCore {
-    /// Every other voter is replicated to; one that was removed stays as an observer until it falls silent.
+    /// Starts replicating to every other voter. A removed voter stays as an observer until it stops answering.
     mutating func addReplicas() {
         for voter in log.voters.voters where !voter.matches(me.key) && leadership.replica(of: voter) == nil {
             leadership.replicas.append(Replica(key: voter.key, next: log.last.end, lastAnswered: now))
         }
     }
 
-    /// Somebody without a vote asks to be replicated to.
+    /// Adds a non-voter that has asked for the log as an observer.
     mutating func admit(_ key: ReplicaKey) {
-        // It may be a voter that has not answered yet: appends are on their way to it.
+        // The sender may be a voter that has not answered yet, in which case it is already being sent appends.
         guard leadership.index(of: key) == nil, !log.voters.contains(key) else { return }
         let observers = leadership.replicas.count { !log.voters.contains($0.key) }
         guard observers < limits.observersMax else { return }
@@ -57,7 +57,7 @@ extension RaftCore {
             return [.remove(key)]
         case .replace(let former, let voter):
             guard voters.contains(former) else { throw .notVoter }
-            // While this node leads, nothing under its id but itself can be reached.
+            // While this node leads, no other replica with its id can be reached.
             guard voter.id != me.id else { throw .notCaughtUp }
             guard voter.id == former.id else {
                 guard voters[voter.id] == nil else { throw .alreadyVoter }
@@ -73,10 +73,10 @@ extension RaftCore {
         }
     }
 
-    /// Why this leader does not remove that voter; nil: it does.
+    /// Why this leader refuses to remove the voter, or nil if it may be removed.
     ///
-    /// The smaller quorum counts as soon as it is in the log. Were its majority not there, it could not commit its own beginning,
-    /// nobody could be elected, and no later change could heal it.
+    /// The smaller voter set takes effect as soon as it is in the log. Without a live majority it could not commit that
+    /// entry or elect a leader, and no later change could repair it.
     public func refusal(toRemove key: ReplicaKey) -> RaftRefusal? {
         guard log.voters.contains(key) else { return .notVoter }
         guard log.voters.count > 1 else { return .lastVoter }
@@ -85,20 +85,20 @@ extension RaftCore {
         return rest.count - missing.count >= rest.majority ? nil : .wouldLoseMajority(missing: missing.map(\.id))
     }
 
-    /// Whether this leader could go on if nobody reached that voter any more.
+    /// Whether this leader could still commit if that voter became unreachable.
     public func canCommit(without key: ReplicaKey) -> Bool {
         log.voters.without(key).voters.count { keepsUp($0) } >= log.voters.majority
     }
 
-    /// Whether the voter answers and has what was committed a moment ago. Of one that has not answered since this node leads,
-    /// nothing is known to be durable.
+    /// Whether the voter answers and has what was committed two heartbeats ago. A voter that has not answered this
+    /// leader yet counts as having nothing durable.
     private func keepsUp(_ voter: Voter) -> Bool {
         guard !voter.matches(me.key) else { return true }
         let wanted = max(leadership.firstEnd, leadership.committedAtHeartbeats.former)
         return hears(voter) && leadership.replica(of: voter).map { $0.durableEnd >= wanted } ?? false
     }
 
-    /// Begins to replicate to the one that is to become a voter.
+    /// Starts replicating to the replica that is to become a voter.
     private mutating func catchUp(for change: VoterChange) -> CatchUp? {
         let key: ReplicaKey
         switch change {
@@ -113,12 +113,11 @@ extension RaftCore {
 
     // MARK: Steps
 
-    /// Goes on with the change as far as it can; at the end, or without one, writes down what was learned of the
-    /// voters.
+    /// Advances the voter change as far as possible. When none is left, records newly learned voter directories.
     mutating func advanceChange() {
         guard leadership.isEstablished else { return }
         guard var change = leadership.change else {
-            // Elected to finish its own removal.
+            // A leader that was elected only to commit its own removal steps down afterwards.
             guard isVoter || log.votersEnd > handedOut else { return stopLeading() }
             return writeLearnedVoters()
         }
@@ -156,7 +155,7 @@ extension RaftCore {
         return entry
     }
 
-    /// Whether the new voter would not hold up the quorum. Gives the change up when that takes too long.
+    /// Whether the new voter has caught up. Abandons the change if that takes too long.
     private mutating func hasCaughtUp(_ change: inout VoterChangeInFlight) -> Bool {
         guard var catchUp = change.catchUp else { return true }
         if let replica = leadership.replicas.first(where: { $0.key == catchUp.key }),
@@ -179,7 +178,7 @@ extension RaftCore {
         return false
     }
 
-    /// Puts into the log which disks the initial voters have, and at the very beginning who they are.
+    /// Appends the directories learned for the initial voters. In a new log, also appends the initial voter set.
     private mutating func writeLearnedVoters() {
         var voters = log.voters
         for voter in voters.voters where voter.directory == nil {

@@ -2,8 +2,8 @@
 
 internal import Primitives
 
-/// Linearizable reads without a lease and without an entry (Ongaro, 6.4): what is committed when the read comes is
-/// what it must see, once a majority confirms that this node still led then. No clock takes part in it.
+/// Linearizable reads without a lease or a log entry (Ongaro, 6.4). A read must see everything that was committed when
+/// it arrived, and is answered once a majority confirms that this node was still the leader. No clock is involved.
 extension RaftCore {
     mutating func requestRead(_ ticket: RaftTicket) {
         guard role == .leader else { return output.append(.refused(ticket, .notLeader(leader: leader?.id))) }
@@ -12,8 +12,8 @@ extension RaftCore {
         beginReadRound()
     }
 
-    /// One round is in flight at a time, for all reads that came before it began. Before an entry of its own term is
-    /// committed, a leader does not know what is.
+    /// Starts a round for all waiting reads; only one round is in flight at a time. A leader does not know the commit
+    /// offset until an entry of its own term is committed, so reads wait for that.
     mutating func beginReadRound() {
         guard leadership.isEstablished, leadership.readRound == nil, !leadership.waitingReads.isEmpty else { return }
         leadership.round += 1
@@ -35,7 +35,7 @@ extension RaftCore {
         beginReadRound()
     }
 
-    /// Answers the reads whose point this node's own state machine has reached.
+    /// Answers the confirmed reads whose offset this node's state machine has reached.
     mutating func releaseReads() {
         let reads = leadership.confirmedReads
         leadership.confirmedReads.removeAll { $0.end <= handedOut }

@@ -3,11 +3,11 @@
 internal import Primitives
 
 extension RaftCore {
-    /// Why replicas are written to.
+    /// The reason for sending to the replicas.
     enum Occasion {
         /// There are entries to send, or room for them.
         case append
-        /// More is committed; those that keep up shall know at once.
+        /// The commit offset has advanced; replicas that keep up are told at once.
         case commit
         /// Each replica gets at least one message.
         case heartbeat
@@ -74,7 +74,7 @@ extension RaftCore {
         confirmReadRound()
     }
 
-    /// The replica of that key; one whose directory was not known takes it from its first answer.
+    /// The index of the replica with `key`. An unknown directory is filled in from the replica's first answer.
     private mutating func identify(_ key: ReplicaKey) -> Int? {
         if let index = leadership.index(of: key) { return index }
         guard let index = leadership.index(of: ReplicaKey(id: key.id, directory: nil)) else { return nil }
@@ -93,7 +93,7 @@ extension RaftCore {
                 leadership.replicas[index].probe(from: end)
                 leadership.replicas[index].mode = .replicate
             } else if end >= transfer.snapshot.position.end {
-                // What followed that snapshot is gone meanwhile.
+                // The entries after that snapshot have been trimmed in the meantime.
                 return beginSnapshot(for: index)
             }
         }
@@ -108,11 +108,11 @@ extension RaftCore {
         let replica = leadership.replicas[index]
         switch replica.mode {
         case .snapshot: return
-        // An answer from before: what it denies has been acknowledged, or asked otherwise, since.
+        // Ignores a stale rejection: that position has been acknowledged, or another one probed, since.
         case .replicate: guard previous >= replica.durableEnd else { return }
         case .probe:
             guard previous == replica.next else { return }
-            // It has lost what it once had: it counts for nothing until it says anew what it has.
+            // The replica has lost entries that it had acknowledged. It does not count until it acknowledges again.
             if previous <= replica.durableEnd { leadership.replicas[index].durableEnd = .zero }
         }
         replyToRejection(hint, at: index)
@@ -121,7 +121,7 @@ extension RaftCore {
     private mutating func replyToRejection(_ hint: LogPosition, at index: Int) {
         let replica = leadership.replicas[index]
         let common = log.lastPosition(notBeyond: hint)
-        // An entry of an older term where this log begins: the logs part before it.
+        // If the hint is before this log's start, by offset or by term, the logs diverge before that start.
         let partsBefore = hint.end < log.start.end || hint.term < log.start.term
         if partsBefore, replica.durableEnd < log.start.end {
             beginSnapshot(for: index)
@@ -166,15 +166,15 @@ extension RaftCore {
             send(.snapshotChunk(chunk), to: read.follower)
         } else {
             let newest = SnapshotTransfer(snapshot: log.snapshot, position: 0, since: now, isReading: false)
-            // Replaced meanwhile: at once, or the next one would be replaced as well before its turn comes.
+            // A newer snapshot has replaced this one. Read it at once, or it may be replaced in turn.
             if newest.snapshot != transfer.snapshot { return readChunk(for: index, newest) }
-            // Unreadable: again when a heartbeat finds nothing under way.
+            // The snapshot could not be read. A later heartbeat tries again.
             transfer = newest
         }
         leadership.replicas[index].mode = .snapshot(transfer)
     }
 
-    /// The follower has written so much, or wants it from there again.
+    /// Continues a snapshot transfer at `next`, the byte position that the follower wants next.
     mutating func chunkWritten(of position: LogPosition, _ next: Int64, at key: ReplicaKey) {
         guard role == .leader, let index = identify(key) else { return }
         leadership.replicas[index].lastAnswered = now

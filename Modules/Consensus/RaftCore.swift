@@ -2,18 +2,18 @@
 
 public import Primitives
 
-/// One node of a Raft quorum (Ongaro and Ousterhout, 2014; Ongaro's dissertation, 2014): decides, and touches no
-/// world.
+/// One node of a Raft quorum (Ongaro and Ousterhout, 2014; Ongaro's dissertation, 2014), as a state
+/// machine without I/O.
 ///
-/// Events go in and effects come out, to be carried out in their order. Nothing that depends on a write is said before
-/// `.persisted`; a leader's entries travel while its own disk still writes them, and count there only afterwards.
-/// What is committed is handed out once it is also on this node's disk, so a state machine never is ahead of its own
-/// log.
+/// Events go in and effects come out, which the driver carries out in order. No message that depends on
+/// a write is sent before `.persisted`. A leader sends entries while its own disk is still writing
+/// them, and counts its own copy only afterwards. A committed entry is handed out once it is also on
+/// this node's disk, so a state machine is never ahead of its own log.
 /// - SeeAlso: docs/decisions/0011-raft.md
 public struct RaftCore: Sendable {
     public enum Role: Hashable, Sendable {
         case follower
-        /// Asks whether it would be elected, without a new term.
+        /// Asks the voters whether it would be elected, without starting a new term.
         case preCandidate
         case candidate
         case leader
@@ -23,13 +23,13 @@ public struct RaftCore: Sendable {
     let limits: RaftLimits
     var entropy: Entropy
     var now: Instant
-    /// Effects of this step but for the write, which goes first.
+    /// The effects of the current step, except for the write, which is emitted first.
     var output: [RaftEffect] = []
 
     public internal(set) var role = Role.follower
-    /// Of the current term, if it is known.
+    /// The leader of the current term, if known.
     public internal(set) var leader: ReplicaKey?
-    /// Everything before is on the disks of a majority. What this node has handed out may be less.
+    /// The commit offset: a majority has everything before it on disk. This node may have handed out less.
     public internal(set) var commit: Offset
     public internal(set) var counts = RaftCounts()
     var log: RaftLog
@@ -47,8 +47,8 @@ public struct RaftCore: Sendable {
     var leadership = Leadership()
 
     /// - Parameters:
-    ///   - me: With the directory of the disk that `recovery` was read from.
-    ///   - recovery: All of it durable.
+    ///   - me: This node, with the directory of the disk that `recovery` was read from.
+    ///   - recovery: The state found on disk, all of which must be durable.
     public init(me: Voter, recovery: RaftRecovery, limits: RaftLimits, entropy: Entropy, at now: Instant) {
         precondition(me.directory != nil, "replica \(me.id) has no directory")
         self.me = me
@@ -59,36 +59,36 @@ public struct RaftCore: Sendable {
         commit = log.snapshot.position.end
         handedOut = commit
         disk = RaftDisk(hardState: recovery.hardState, durableEnd: log.last.end)
-        // The entries of a term may have reached the disk before the term itself did, when its write was cut.
+        // After an interrupted write, the entries of a term may be on disk while the term itself is not.
         if log.last.term > disk.hardState.term { disk.set(HardState(term: log.last.term)) }
         electionDeadline = now
         following = Following(matchedEnd: commit)
-        // Nobody can contradict a single voter, so it does not wait.
+        // A single voter needs no other votes, so it campaigns at once.
         if !isOnlyVoter { resetElectionDeadline() }
     }
 
     // MARK: What others may know
 
     public var term: Term { disk.hardState.term }
-    /// Whether a restart would find that term.
+    /// Whether the current term would survive a restart.
     public var isTermDurable: Bool { disk.isHardStateDurable }
     /// Where the log ends, durable or not.
     public var lastPosition: LogPosition { log.last }
-    /// What a restart would find of the log.
+    /// The end of the part of the log that would survive a restart.
     public var durableEnd: Offset { disk.durableEnd }
-    /// The quorum in force: of the last entry that set one, committed or not.
+    /// The voter set in force: that of the last `.voters` entry, committed or not.
     public var voters: VoterSet { log.voters }
     public var isVoter: Bool { log.voters.contains(me.key) }
     /// The newest snapshot that this node has.
     public var newestSnapshot: RaftSnapshot { log.snapshot }
-    /// Whether `.becameLeader` was said and `.steppedDown` was not.
+    /// True between the effects `.becameLeader` and `.steppedDown`.
     public var isLeader: Bool { role == .leader && leadership.isEstablished }
     /// End of what `.committed` has handed out.
     public var committedEnd: Offset { handedOut }
     /// When `.timePassed` is due.
     public var nextDeadline: Instant { role == .leader ? leadership.heartbeatDeadline : electionDeadline }
 
-    /// What a snapshot of the state machine that has all before `end` must carry with it.
+    /// The Raft state to store with a snapshot of the state machine at `end`.
     ///
     /// - Precondition: `end` is the end of an entry that was handed out.
     public func snapshot(at end: Offset) -> RaftSnapshot {
@@ -97,7 +97,7 @@ public struct RaftCore: Sendable {
         return RaftSnapshot(position: LogPosition(end: end, term: term), voters: log.voters(at: end))
     }
 
-    /// What of the log is in memory, for checkers.
+    /// The log entries held in memory, for invariant checks.
     package var entriesInMemory: [RaftEntry] { log.entries(from: log.start.end, upTo: log.last.end) }
 
     // MARK: Steps
@@ -146,7 +146,7 @@ public struct RaftCore: Sendable {
     // MARK: Messages
 
     private mutating func receive(_ message: RaftMessage, from peer: NodeID) {
-        // A disk that was replaced gets what was meant for the former one, and what a copied folder says is not ours.
+        // Ignores messages meant for a disk that this one replaced, and messages from a copy of a node's folder.
         guard message.from.id == peer, peer != me.id, message.from.directory != nil, message.to.id == me.id,
             message.to.directory == nil || message.to.directory == me.directory
         else {
@@ -167,7 +167,7 @@ public struct RaftCore: Sendable {
         }
     }
 
-    /// Answers and orders, which mean nothing in another term.
+    /// Handles replies and `.timeoutNow`, which are valid only in the term in which they were sent.
     private mutating func receiveInTerm(_ message: RaftMessage) {
         if message.term > term { return becomeFollower(in: message.term, of: nil) }
         guard message.term == term else { return }
@@ -180,7 +180,7 @@ public struct RaftCore: Sendable {
         }
     }
 
-    /// Says it when everything that it rests on is durable.
+    /// Sends a message, or holds it back until the term and vote are durable.
     mutating func send(_ body: RaftMessage.Body, to replica: ReplicaKey, in other: Term? = nil) {
         let message = RaftMessage(from: me.key, to: replica, term: other ?? term, body: body)
         if disk.isHardStateDurable {
@@ -190,7 +190,7 @@ public struct RaftCore: Sendable {
         }
     }
 
-    /// Gives the state machine what is committed and durable here, and does what waited for that.
+    /// Hands the entries that are committed and locally durable to the state machine.
     private mutating func handOut() {
         let end = min(commit, disk.durableEnd)
         guard end > handedOut else { return }
@@ -205,17 +205,16 @@ public struct RaftCore: Sendable {
 /// What a leader knows of a replica, for DescribeQuorum.
 public struct RaftReplicaStatus: Hashable, Sendable {
     public let key: ReplicaKey
-    /// Otherwise an observer.
+    /// False for an observer.
     public let isVoter: Bool
-    /// Its log equals the leader's before this and is on its disk.
+    /// Before this offset the replica's log is durable and equal to the leader's.
     public let durableEnd: Offset
     /// When it last answered this leader; before its first answer, when the leader began to send to it.
     public let lastAnswered: Instant
 }
 
 extension RaftCore {
-    /// This node first, then the others in the order in which this leader met them; empty where this node does not
-    /// lead.
+    /// This node first, then the other replicas in the order in which they were added. Empty unless this node leads.
     public var replicas: [RaftReplicaStatus] {
         guard role == .leader else { return [] }
         let own = RaftReplicaStatus(key: me.key, isVoter: isVoter, durableEnd: disk.durableEnd, lastAnswered: now)
@@ -228,14 +227,14 @@ extension RaftCore {
     }
 }
 
-/// Plain counts for the driver to export; they only grow.
+/// Monotonic counters for the driver to export.
 public struct RaftCounts: Equatable, Sendable {
     /// Terms in which this node asked for votes.
     public internal(set) var elections = 0
-    /// Terms that it led.
+    /// Terms in which this node became the leader.
     public internal(set) var leaderships = 0
-    /// Snapshots that it began to send.
+    /// Snapshot transfers that this node started.
     public internal(set) var snapshotsSent = 0
-    /// Messages that were for another disk, or from a node that is not the one they name.
+    /// Messages that were meant for another replica, or whose sender was not the node that they name.
     public internal(set) var messagesIgnored = 0
 }

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// What of a node's promises and log is durable, and what waits for it.
+/// Tracks how much of the hard state and the log is durable, and the messages that wait for a write.
 struct RaftDisk: Sendable {
     private(set) var hardState: HardState
     private(set) var durableEnd: Offset
@@ -11,11 +11,11 @@ struct RaftDisk: Sendable {
     private var entries: [RaftEntry] = []
     private var lastWrite = RaftWriteNumber.zero
     private var durableWrite = RaftWriteNumber.zero
-    /// The last write with a hard state in it.
+    /// The last write that included the hard state.
     private var hardStateWrite = RaftWriteNumber.zero
-    /// Writes in flight, when each began, and how far the log is durable after it.
+    /// The writes in flight, each with its start time and the durable log end once it completes.
     private var writes: [(number: RaftWriteNumber, end: Offset, since: Instant)] = []
-    /// Messages that rest on a hard state in flight; at most one of a kind to each replica.
+    /// Messages that wait for the hard state to be durable; at most one of each kind per replica.
     private var held: [RaftMessage] = []
 
     init(hardState: HardState, durableEnd: Offset) {
@@ -25,12 +25,12 @@ struct RaftDisk: Sendable {
 
     var isHardStateDurable: Bool { !isHardStateDirty && hardStateWrite <= durableWrite }
 
-    /// Whether a write that began then or before has not ended.
+    /// Whether a write that began at or before `instant` is still in flight.
     func isWriting(since instant: Instant) -> Bool { writes.first.map { $0.since <= instant } ?? false }
 
     mutating func set(_ newer: HardState) {
         precondition(newer.term >= hardState.term, "term \(newer.term) after \(hardState.term)")
-        // What was to be said in the former term interests nobody any more.
+        // Messages of the previous term are obsolete.
         if newer.term > hardState.term { held = [] }
         hardState = newer
         isHardStateDirty = true
@@ -45,7 +45,7 @@ struct RaftDisk: Sendable {
         for index in writes.indices { writes[index].end = min(writes[index].end, end) }
     }
 
-    /// A snapshot from the leader has taken the place of the log; writes in flight say nothing about the new one.
+    /// Called when a snapshot from the leader has replaced the log. Writes in flight do not count for the new log.
     mutating func reset(to end: Offset) {
         durableEnd = end
         for index in writes.indices { writes[index].end = min(writes[index].end, end) }
@@ -59,7 +59,7 @@ struct RaftDisk: Sendable {
         }
     }
 
-    /// Everything that this step wants written.
+    /// Combines everything that this step has to write into one write.
     mutating func takeWrite(logEnd: Offset, at now: Instant) -> RaftWrite? {
         guard isHardStateDirty || truncateTo != nil || !entries.isEmpty else { return nil }
         lastWrite = lastWrite.next
@@ -74,7 +74,7 @@ struct RaftDisk: Sendable {
             number: lastWrite, truncateTo: truncateTo, entries: entries, hardState: isHardStateDirty ? hardState : nil)
     }
 
-    /// - Returns: The messages that may leave now.
+    /// - Returns: The held messages that may now be sent.
     mutating func persisted(_ number: RaftWriteNumber) -> [RaftMessage] {
         precondition(number <= lastWrite, "write \(number) of \(lastWrite) is durable")
         durableWrite = max(durableWrite, number)
@@ -89,7 +89,7 @@ struct RaftDisk: Sendable {
 }
 
 extension RaftMessage.Body {
-    /// A number for each case.
+    /// The code of the message kind on the wire.
     var kind: UInt8 {
         switch self {
         case .preVote: 1

@@ -3,7 +3,7 @@
 public import Primitives
 
 extension VoterSet {
-    /// As in messages; also what a `.voters` entry and a snapshot keep on disk.
+    /// The same encoding is used in messages, in `.voters` entries and in snapshots on disk.
     public func encode(into writer: inout ByteWriter) {
         writer.writeUnsignedVarint64(UInt64(voters.count))
         for voter in voters {
@@ -14,7 +14,7 @@ extension VoterSet {
         }
     }
 
-    /// - Throws: also when ids do not ascend.
+    /// - Throws: `DecodeError` for malformed bytes, including voter ids that do not ascend.
     public init(from reader: inout ByteReader) throws(DecodeError) {
         let count = try reader.checkCount(Int(reader.readUnsignedVarint32()), elementByteCountMin: 5)
         var voters: [Voter] = []
@@ -40,7 +40,7 @@ extension RaftEntry {
         static let voters: UInt8 = 3
     }
 
-    /// The kind, base, record count, term, and what the kind adds.
+    /// Writes the kind, base offset, record count and term, then the payload of the kind.
     func encode(into writer: inout ByteWriter) {
         switch kind {
         case .records: writer.writeUInt8(Code.records)
@@ -107,7 +107,7 @@ extension LogPosition {
 }
 
 extension ReplicaKey {
-    /// The id, whether a directory follows, the directory.
+    /// Writes the id, a flag for whether a directory follows, and the directory.
     func encode(into writer: inout ByteWriter) {
         writer.writeVarint32(id.rawValue)
         writer.writeBool(directory != nil)
@@ -128,7 +128,7 @@ extension ReplicaKey {
 }
 
 extension ByteReader {
-    /// One byte that is 0 or 1, so that equal messages have equal bytes.
+    /// Reads a byte that must be 0 or 1, so that equal messages have equal bytes.
     mutating func readFlag() throws(DecodeError) -> Bool {
         let start = position
         let byte = try readUInt8()
@@ -144,7 +144,7 @@ extension ByteReader {
     }
 
     mutating func readOffset() throws(DecodeError) -> Offset { Offset(try readNotNegative()) }
-    /// Far below the largest that a batch can name: a message must not take away all that are left.
+    /// Refuses terms above half of the largest that a batch can store, so that one message cannot use up all terms.
     mutating func readTerm() throws(DecodeError) -> Term {
         let start = position
         let value = try readNotNegative()

@@ -16,7 +16,7 @@ public struct LogPosition: Hashable, Comparable, Sendable, CustomStringConvertib
         self.term = term
     }
 
-    /// Before the first entry of all.
+    /// The position before the first entry.
     public static let zero = LogPosition(end: .zero, term: .zero)
 
     /// Whether a log that ends at `left` is less up to date than one that ends at `right` (Raft paper, 5.4.1).
@@ -34,7 +34,7 @@ public struct RaftEntry: Hashable, Sendable {
         case records(SharedBytes)
         /// The first entry of a leader's term; covers one offset.
         case leaderChange
-        /// The quorum from here on, in force as soon as it is in the log; covers one offset.
+        /// A new voter set, in force as soon as it is in the log; covers one offset.
         case voters(VoterSet)
     }
 
@@ -54,7 +54,7 @@ public struct RaftEntry: Hashable, Sendable {
 
     public var position: LogPosition { LogPosition(end: end, term: term) }
 
-    /// What it counts against limits: its payload and a fixed share for the rest.
+    /// The size that counts against limits: the payload plus a fixed overhead.
     public var byteCount: Int {
         switch kind {
         case .records(let payload): 32 + payload.count
@@ -64,11 +64,11 @@ public struct RaftEntry: Hashable, Sendable {
     }
 }
 
-/// What a snapshot says of the log that it stands for.
+/// The Raft state of a snapshot: the log position that it covers and the voters at that position.
 public struct RaftSnapshot: Hashable, Sendable {
     /// Everything before its `end` is in the snapshot.
     public let position: LogPosition
-    /// The quorum as of there.
+    /// The voter set in force at `position`.
     public let voters: VoterSet
 
     public init(position: LogPosition, voters: VoterSet) {
@@ -76,15 +76,14 @@ public struct RaftSnapshot: Hashable, Sendable {
         self.voters = voters
     }
 
-    /// The beginning of a new log: nothing, and the quorum that it starts with. Empty for a node that is to be added
-    /// to a quorum that exists.
+    /// The empty snapshot that a new log starts from. `voters` is empty for a node that will join an existing quorum.
     public static func initial(voters: VoterSet) -> RaftSnapshot { RaftSnapshot(position: .zero, voters: voters) }
 }
 
-/// What a node must never forget, written before anybody learns of it.
+/// The term and vote, which must be durable before any other node learns of them.
 public struct HardState: Hashable, Sendable {
     public var term: Term
-    /// Who has this node's vote in `term`.
+    /// The replica that this node voted for in `term`.
     public var vote: ReplicaKey?
 
     public init(term: Term = .zero, vote: ReplicaKey? = nil) {
@@ -99,7 +98,7 @@ public struct RaftRecovery: Sendable {
     public var snapshot: RaftSnapshot
     /// Where `entries` begin, at or before the snapshot's position.
     public var start: LogPosition
-    /// Contiguous from `start` on; if there are any, one ends where the snapshot does unless it begins there.
+    /// The entries, contiguous from `start`. The snapshot's position is `start` or the end of one of them.
     public var entries: [RaftEntry]
 
     public init(hardState: HardState, snapshot: RaftSnapshot, start: LogPosition, entries: [RaftEntry]) {
@@ -109,7 +108,7 @@ public struct RaftRecovery: Sendable {
         self.entries = entries
     }
 
-    /// A new node.
+    /// The state of a new node.
     public init(voters: VoterSet) {
         self.init(hardState: HardState(), snapshot: .initial(voters: voters), start: .zero, entries: [])
     }

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Names a request of the driver in the effects that answer it.
+/// Identifies a request of the driver in the effects that answer it.
 public struct RaftTicket: Number {
     public let rawValue: Int64
     @inlinable public init(rawValue: Int64) { self.rawValue = rawValue }
@@ -15,7 +15,7 @@ public struct RaftWriteNumber: Number {
     public static let zero = RaftWriteNumber(0)
 }
 
-/// What happened.
+/// An input to `RaftCore.step`.
 public enum RaftEvent: Sendable {
     /// `nextDeadline` has come.
     case timePassed
@@ -25,26 +25,29 @@ public enum RaftEvent: Sendable {
     case persisted(RaftWriteNumber)
     /// Append the records. Answered with `.accepted` or `.refused`.
     case proposed(SharedBytes, recordCount: Int, RaftTicket)
-    /// Up to where must the state machine have come to answer a linearizable read? Answered with `.readReady` or
-    /// `.refused`.
+    /// Asks which offset the state machine must have reached for a linearizable read. Answered with
+    /// `.readReady` or `.refused`.
     case readRequested(RaftTicket)
-    /// Give the leadership to that voter, or without one to the best. Answered with `.transferred` or `.refused`.
+    /// Transfers leadership to that voter, or to the most up-to-date one if nil. Answered with
+    /// `.transferred` or `.refused`.
     case transferRequested(to: NodeID?, RaftTicket)
     /// Answered with `.accepted`, when its last step is in the log, or `.refused`.
     case voterChangeRequested(VoterChange, RaftTicket)
-    /// Nodes that may know a leader, for one that has no quorum or one that may have moved. Replaces those of before.
+    /// Nodes to ask for the leader if this node knows no voters, or only outdated ones. Replaces the previous list.
     case contactsFound([NodeID])
-    /// The process of that node has ended: its machine says that nobody listens where it did.
+    /// The process of that node has ended: its host refuses connections to its port.
     case peerEnded(NodeID)
 
     /// A snapshot of the committed log, described by `RaftCore.snapshot(at:)`, is durable.
     case snapshotTaken(RaftSnapshot)
-    /// The answer to `.readSnapshot`. Without a chunk that snapshot is gone, and the newest one is begun.
+    /// The answer to `.readSnapshot`. A nil chunk means that the snapshot is gone; the transfer
+    /// restarts with the newest.
     case snapshotRead(SnapshotRead, SnapshotChunk?)
     /// The chunk of a `.writeSnapshot`, not the last one, is written; it need not be durable.
     case snapshotChunkWritten(LogPosition, nextPosition: Int64)
-    /// After the last chunk: the snapshot is durable and checked, the log on disk is empty and begins after it, the
-    /// hard state is kept, the state machine is the snapshot. Writes from before must not reach the new log.
+    /// The answer to the last chunk. The snapshot is durable and verified, the state machine is loaded
+    /// from it, the log on disk is empty and starts after it, and the hard state is unchanged. Earlier
+    /// writes must not reach the new log.
     case snapshotInstalled(LogPosition)
     /// After any chunk: the bytes are not a snapshot, or could not be written. The leader will begin again.
     case snapshotRefused(LogPosition)
@@ -55,37 +58,37 @@ public enum RaftEffect: Sendable {
     /// Report `.persisted` afterwards. Writes are made in the order of their numbers; one synchronize may cover
     /// several.
     case persist(RaftWrite)
-    /// Send it, or lose it. Nothing here depends on what is not durable yet.
+    /// Send the message, which may be lost. It depends on nothing that is not yet durable.
     case send(RaftMessage)
-    /// These follow those committed before, are on this node's disk, and are for its state machine.
+    /// The next committed entries, for the state machine. They are on this node's disk.
     case committed([RaftEntry])
     /// This node leads, and every entry of former terms has been handed out by `.committed`.
     case becameLeader(Term)
-    /// It led. Entries that it accepted and that are not committed may still be, or not.
+    /// This node is no longer the leader. Entries that it accepted but did not commit may or may not be
+    /// committed later.
     case steppedDown(leader: NodeID?)
-    /// The proposal, or the last step of the change, is in the log from `base` to `end`. Only `.committed` makes it
-    /// last.
+    /// The proposal, or the last step of the change, is in the log from `base` to `end`, but is not committed yet.
     case accepted(RaftTicket, base: Offset, end: Offset)
-    /// Nothing was done, except as the refusal says.
+    /// The request had no effect, unless the refusal says otherwise.
     case refused(RaftTicket, RaftRefusal)
-    /// A read is linearizable on a state machine that has all before `end`; this node's has.
+    /// A read is linearizable on a state machine that has everything before `end`, as this node's now does.
     case readReady(RaftTicket, end: Offset)
-    /// The leadership that was to be given away is.
+    /// The leadership transfer is complete.
     case transferred(RaftTicket)
-    /// Answer with `.snapshotRead`. Asked again when the answer takes longer than a few heartbeats.
+    /// Read a chunk and answer with `.snapshotRead`. The effect is repeated if no answer comes in an election timeout.
     case readSnapshot(SnapshotRead)
     /// Write the bytes at their position of a new snapshot file: position 0 begins it anew. Answer with
     /// `.snapshotChunkWritten`, or after the last one with `.snapshotInstalled`; or with `.snapshotRefused`.
     case writeSnapshot(SnapshotChunk)
 }
 
-/// What goes to the disk. The entries follow the cut; the hard state may get there before or after them, and a crash
-/// may leave any part undone, as long as `.persisted` means all of it.
+/// One write to the disk. The entries are appended after the truncation; the hard state may be written before or after
+/// them. A crash may leave any part undone, but `.persisted` must mean that all of it is durable.
 public struct RaftWrite: Hashable, Sendable {
     public let number: RaftWriteNumber
     /// Cut the log so that it ends here, before anything is appended.
     public let truncateTo: Offset?
-    /// Contiguous.
+    /// Contiguous entries to append.
     public let entries: [RaftEntry]
     public let hardState: HardState?
 
@@ -115,24 +118,25 @@ public struct SnapshotRead: Hashable, Sendable {
 
 /// Why a request was not granted.
 public enum RaftRefusal: Error, Hashable, Sendable {
-    /// Ask `leader`, if one is known. After a change of voters was begun, its outcome is unknown.
+    /// Ask `leader`, if one is known. If a voter change had already begun, its outcome is unknown.
     case notLeader(leader: NodeID?)
-    /// The leadership is being given away.
+    /// A leadership transfer is in progress.
     case transferring
-    /// Too much waits already.
+    /// Too many proposals or reads are pending.
     case busy
     case tooLarge(limit: ByteCount)
-    /// A change of voters is being made.
+    /// Another voter change is in progress.
     case changeInFlight
     case alreadyVoter
     case notVoter
-    /// A quorum cannot do without its last voter.
+    /// The last voter cannot be removed.
     case lastVoter
-    /// The quorum would be left without a majority, because these do not answer or lack what is committed. Nothing was changed.
+    /// The quorum would lose its majority, because the `missing` voters do not answer or lack committed entries.
+    /// Nothing was changed.
     case wouldLoseMajority(missing: [NodeID])
     case tooManyVoters(limit: Int)
-    /// The voter to be added did not come near the end of the log in time, or not at all. Nothing was changed.
+    /// The new voter did not catch up with the log in time. Nothing was changed.
     case notCaughtUp
-    /// The one to take over did not catch up or did not win in time. This node leads on.
+    /// The target did not catch up or win the election in time. This node remains the leader.
     case transferTimedOut
 }

@@ -2,18 +2,18 @@
 
 public import Primitives
 
-/// Times and bounds of a Raft node. The same on all nodes of a quorum, or elections take longer than they need.
+/// Timeouts and limits of a Raft node. They should be the same on all nodes of a quorum, or elections take longer.
 public struct RaftLimits: Sendable {
-    /// How long a follower believes in a silent leader, at least; each wait is drawn from `[t, 2t)`. A leader that
-    /// has not heard from a majority for this long gives up.
+    /// The minimum time that a follower waits for a silent leader; each wait is drawn from `[t, 2t)`. A leader that has
+    /// not heard from a majority for this long steps down.
     public var electionTimeoutMilliseconds: Int64 = 1_000
-    /// How often a leader says that it is there. Several must fit into an election time-out, because some get lost.
+    /// The interval of the leader's heartbeats. Several must fit into an election timeout, because some get lost.
     public var heartbeatIntervalMilliseconds: Int64 = 150
     /// Payload of one append message; an entry that is larger travels alone.
     public var messageByteCountMax = ByteCount.mebibytes(1)
     /// Payload of one entry; larger proposals are refused.
     public var entryByteCountMax = ByteCount.mebibytes(8)
-    /// Append messages on their way to one follower.
+    /// Append messages in flight to one follower.
     public var appendsInFlightMax = 16
     /// Entries of the leader that are not committed yet; more proposals are refused.
     public var uncommittedByteCountMax = ByteCount.mebibytes(32)
@@ -21,10 +21,10 @@ public struct RaftLimits: Sendable {
     public var readsWaitingMax = 4_096
     /// Bytes of a snapshot in one message. One is in flight to each follower.
     public var snapshotChunkByteCountMax = ByteCount.mebibytes(1)
-    /// What stays in memory of the log before the newest snapshot, so that a follower that is a little behind needs
-    /// none.
+    /// How much of the log before the newest snapshot stays in memory, so that a follower that lags slightly does not
+    /// need the snapshot.
     public var retainedByteCountMax = ByteCount.mebibytes(8)
-    /// Voters in the quorum; Kafka's tools and the arithmetic of failures see no use for more than 7.
+    /// Voters in the quorum. More than 7 are of no practical use.
     public var votersMax = 9
     /// Replicas that follow without a vote; more are not served.
     public var observersMax = 16

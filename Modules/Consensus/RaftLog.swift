@@ -2,14 +2,14 @@
 
 internal import Primitives
 
-/// The tail of the log in memory, the quorum at each place of it, and the newest snapshot.
+/// The tail of the log in memory, the history of the voter set, and the newest snapshot.
 struct RaftLog: Sendable {
     /// Where `entries` begin; at or before the snapshot's position.
     private(set) var start: LogPosition
     private(set) var snapshot: RaftSnapshot
-    /// Contiguous from `start.end` on; terms never fall.
+    /// Contiguous from `start.end`; terms never decrease.
     private var entries: [RaftEntry]
-    /// The quorum of the snapshot, then each one that an entry after it set, by the end of that entry.
+    /// The snapshot's voter set, then that of each later `.voters` entry, with the end offset of that entry.
     private var voterHistory: [(end: Offset, voters: VoterSet)]
 
     init(_ recovery: RaftRecovery) {
@@ -23,7 +23,7 @@ struct RaftLog: Sendable {
     }
 
     var last: LogPosition { entries.last?.position ?? start }
-    /// The quorum in force: of the last entry that set one, committed or not.
+    /// The voter set in force: that of the last `.voters` entry, committed or not.
     var voters: VoterSet { voterHistory[voterHistory.count - 1].voters }
     /// Where the entry with the present voters ends.
     var votersEnd: Offset { voterHistory[voterHistory.count - 1].end }
@@ -35,12 +35,12 @@ struct RaftLog: Sendable {
         return voterHistory.last { $0.end <= end }?.voters ?? voterHistory[0].voters
     }
 
-    /// Whether a replica votes at `end`, or by any entry behind it.
+    /// Whether the replica is a voter at `end` or in any later voter set.
     func votes(_ replica: ReplicaKey, from end: Offset) -> Bool {
         voters(at: end).contains(replica) || voterHistory.contains { $0.end > end && $0.voters.contains(replica) }
     }
 
-    /// The term of the entry that ends there; nil where none does, or where it is not in memory any more.
+    /// The term of the entry that ends at `end`; nil if there is no such entry in memory.
     func term(at end: Offset) -> Term? {
         if end == start.end { return start.term }
         let index = countOfEntries(endingBy: end)
@@ -50,13 +50,13 @@ struct RaftLog: Sendable {
 
     func contains(_ position: LogPosition) -> Bool { term(at: position.end) == position.term }
 
-    /// The last position that has neither a greater end nor a greater term; the start if all have.
+    /// The last position whose end and term are both at most those of `position`, or the log start if there is none.
     func lastPosition(notBeyond position: LogPosition) -> LogPosition {
         let index = count { $0.end <= position.end && $0.term <= position.term }
         return index > 0 ? entries[index - 1].position : start
     }
 
-    /// Entries from `offset`, where one begins, as many as `byteCountMax` holds, at least one if there is any.
+    /// Entries from `offset`, an entry boundary, up to `byteCountMax` in total, but at least one if there is any.
     func entries(from offset: Offset, byteCountMax: ByteCount) -> [RaftEntry] {
         let first = indexOfEntry(beginningAt: offset)
         var byteCount = 0
@@ -69,7 +69,7 @@ struct RaftLog: Sendable {
         return Array(entries[first..<index])
     }
 
-    /// All entries between two places where one begins.
+    /// All entries between two entry boundaries.
     func entries(from offset: Offset, upTo end: Offset) -> [RaftEntry] {
         Array(entries[indexOfEntry(beginningAt: offset)..<indexOfEntry(beginningAt: end)])
     }
@@ -83,14 +83,14 @@ struct RaftLog: Sendable {
         }
     }
 
-    /// Drops everything from `end` on, and the quorums that it set.
+    /// Drops the entries from `end` on, and the voter sets that they introduced.
     mutating func truncate(to end: Offset) {
         precondition(end >= snapshot.position.end, "a cut to \(end), before the snapshot at \(snapshot.position)")
         entries.removeSubrange(indexOfEntry(beginningAt: end)...)
         while voterHistory.count > 1, voterHistory[voterHistory.count - 1].end > end { voterHistory.removeLast() }
     }
 
-    /// Lets go of what the snapshot covers, except for the last `retained` bytes of it.
+    /// Drops the entries that the snapshot covers, except for their last `retained` bytes.
     mutating func trim(to newer: RaftSnapshot, retaining retained: ByteCount) {
         precondition(contains(newer.position), "a snapshot at \(newer.position) of a log that ends at \(last)")
         var index = countOfEntries(endingBy: newer.position.end)
@@ -106,7 +106,7 @@ struct RaftLog: Sendable {
         snapshot = newer
     }
 
-    /// Begins anew after a snapshot that came from the leader.
+    /// Empties the log after a snapshot from the leader was installed.
     mutating func reset(to installed: RaftSnapshot) {
         start = installed.position
         snapshot = installed
@@ -123,7 +123,7 @@ struct RaftLog: Sendable {
 
     private func countOfEntries(endingBy end: Offset) -> Int { count { $0.end <= end } }
 
-    /// How many entries `isBefore` holds for; it holds for all before one that it holds for.
+    /// The number of entries that satisfy `isBefore`, by binary search. They must form a prefix of the log.
     private func count(where isBefore: (RaftEntry) -> Bool) -> Int {
         var low = 0
         var high = entries.count

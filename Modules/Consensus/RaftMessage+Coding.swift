@@ -2,10 +2,10 @@
 
 public import Primitives
 
-/// A message as bytes: version 1, the kind, both replicas, the term, the body. Integers are varints, zigzag where
-/// they may be negative; an id takes 16 bytes.
+/// The wire format: version 1, the kind, both replicas, the term and the body. Integers are varints, zigzag-encoded
+/// where they may be negative; a directory id takes 16 bytes.
 ///
-/// Both ends are controllers; a version that is not known is refused, so a changed message gets a new one.
+/// Both ends are controllers. An unknown version is refused, so any change to a message needs a new version.
 extension RaftMessage {
     private static let version: UInt8 = 1
 
@@ -42,7 +42,7 @@ extension RaftMessage {
 
     /// Payloads share the memory of `bytes`.
     ///
-    /// - Throws: `DecodeError` for bytes that `encoded()` does not give. Nothing is allocated by a claimed length.
+    /// - Throws: `DecodeError` for malformed bytes. A length in the input is checked before memory is allocated for it.
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let version = try reader.readUInt8()

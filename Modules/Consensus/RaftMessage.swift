@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// What one replica says to another. May be lost, doubled, delayed and reordered.
+/// A message between two replicas. It may be lost, duplicated, delayed or reordered.
 public struct RaftMessage: Hashable, Sendable {
     public let from: ReplicaKey
     /// The directory is nil while the sender has not heard from that replica.
@@ -19,11 +19,11 @@ public struct RaftMessage: Hashable, Sendable {
     }
 
     public enum Body: Hashable, Sendable {
-        /// Would you vote for me, whose log ends at `last`? Changes nothing at either side (Ongaro, 9.6).
+        /// Asks whether the receiver would vote for a log that ends at `last`. Changes no state (Ongaro, 9.6).
         case preVote(last: LogPosition)
-        /// For the term that was asked for, when granted; the answerer's term in any case is the message's.
+        /// `candidateTerm` is the term that the pre-vote asked about; the message's `term` is the responder's own.
         case preVoteReply(candidateTerm: Term, isGranted: Bool)
-        /// `isTransfer` when the leader itself asked for the election, so that nobody defends it.
+        /// `isTransfer` is set when the leader asked for the election, so voters answer even though it is alive.
         case vote(last: LogPosition, isTransfer: Bool)
         case voteReply(isGranted: Bool)
         case append(RaftAppend)
@@ -33,20 +33,20 @@ public struct RaftMessage: Hashable, Sendable {
         case snapshotChunkReply(snapshot: LogPosition, nextPosition: Int64)
         /// Campaign now (Ongaro, 3.10).
         case timeoutNow
-        /// From a replica that hears no leader and has no vote: whoever leads shall replicate to it.
+        /// Sent by a non-voter that hears from no leader, to ask the leader to replicate to it.
         case observe
     }
 }
 
-/// Entries for a follower, and with or without any, a heartbeat.
+/// Entries for a follower. With or without entries, it also serves as a heartbeat.
 public struct RaftAppend: Hashable, Sendable {
     /// Where the entries belong; the follower refuses them unless its log has this position.
     public let previous: LogPosition
     /// Contiguous from `previous.end` on.
     public let entries: [RaftEntry]
-    /// Everything before is committed.
+    /// The leader's commit offset.
     public let commit: Offset
-    /// Counts the rounds of read confirmation.
+    /// The number of the leader's latest round of read confirmation.
     public let round: UInt64
 
     public init(previous: LogPosition, entries: [RaftEntry], commit: Offset, round: UInt64) {
@@ -62,8 +62,8 @@ public struct RaftAppendReply: Hashable, Sendable {
     public enum Outcome: Hashable, Sendable {
         /// The follower's log equals the leader's before `durableEnd`, and is on its disk.
         case accepted(durableEnd: Offset)
-        /// The follower's log does not have the position that ends at `previous`. `hint` is the last one of its own
-        /// that may be in the leader's.
+        /// The follower's log does not contain the position that ends at `previous`. `hint` is the follower's last
+        /// position that may also be in the leader's log.
         case rejected(previous: Offset, hint: LogPosition)
     }
 

@@ -2,11 +2,11 @@
 
 public import Primitives
 
-/// One disk of one node: what votes, acknowledges and is replicated to. A node whose disk was replaced is another
-/// replica under the same id, and what the former one promised does not bind it (KIP-853).
+/// Identifies a replica: one disk of one node. A node whose disk was replaced is a different replica with the same id,
+/// and is not bound by the votes and acknowledgements of the old one (KIP-853).
 public struct ReplicaKey: Hashable, Sendable, CustomStringConvertible {
     public let id: NodeID
-    /// nil only for an initial voter that has not said yet which directory it has.
+    /// nil only for an initial voter that has not reported its directory yet.
     public let directory: IncarnationID?
 
     public init(id: NodeID, directory: IncarnationID?) {
@@ -17,11 +17,11 @@ public struct ReplicaKey: Hashable, Sendable, CustomStringConvertible {
     public var description: String { directory.map { "\(id)@\($0)" } ?? "\(id)" }
 }
 
-/// A member of the quorum and where its RPC port is.
+/// A member of the quorum and its RPC address.
 public struct Voter: Hashable, Sendable {
     public var id: NodeID
-    /// nil for an initial voter that was named without one. It then stands for whatever disk answers under the id,
-    /// until the first leader has written down which: replace no disk of a new quorum before that.
+    /// nil for an initial voter that was configured without one. Any disk that answers under the id then counts as this
+    /// voter until the first leader has recorded its directory, so no disk of a new quorum may be replaced before that.
     public var directory: IncarnationID?
     public var host: String
     public var port: UInt16
@@ -57,7 +57,7 @@ public struct VoterSet: Hashable, Sendable {
 
     public var count: Int { voters.count }
     public var isEmpty: Bool { voters.isEmpty }
-    /// The fewest voters that any two quorums share one of.
+    /// The number of voters that make a majority.
     public var majority: Int { voters.count / 2 + 1 }
 
     /// The voter of that id, whatever its directory.
@@ -65,7 +65,7 @@ public struct VoterSet: Hashable, Sendable {
 
     public func contains(_ key: ReplicaKey) -> Bool { voters.contains { $0.matches(key) } }
 
-    /// With `voter` in the place of the one that has its id, if there is one.
+    /// The set with `voter` added, replacing any voter with the same id.
     func with(_ voter: Voter) -> VoterSet { VoterSet(voters.filter { $0.id != voter.id } + [voter]) }
 
     func without(_ key: ReplicaKey) -> VoterSet { VoterSet(voters.filter { !$0.matches(key) }) }
@@ -73,13 +73,13 @@ public struct VoterSet: Hashable, Sendable {
 
 /// A request to change the quorum. The leader makes one at a time, each in steps of one voter (Ongaro, chapter 4).
 public enum VoterChange: Hashable, Sendable {
-    /// Becomes a voter once its log has caught up with the leader's, as an observer.
+    /// Adds a voter. It replicates as an observer first, until it has caught up with the leader.
     case add(Voter)
-    /// The leader may remove itself: it leads until the change is committed, and counts itself no more.
+    /// Removes a voter. A leader that removes itself leads until the change is committed, without counting itself.
     case remove(ReplicaKey)
-    /// Another disk, or another node, for one that leaves: the new one catches up, then the former one goes, then
-    /// the new one comes. In between the quorum is one smaller.
+    /// Replaces a voter with another disk or node, once that has caught up. With the same id the old voter is removed
+    /// first, so the quorum is briefly one smaller; with a different id the new voter is added first.
     case replace(ReplicaKey, with: Voter)
-    /// The same voter at another address.
+    /// Changes the address of a voter.
     case move(Voter)
 }
