@@ -24,18 +24,18 @@ public struct AppendHeader: Hashable, Sendable {
     }
 }
 
-/// What the follower is to do with its log.
+/// What the follower must do with its log.
 ///
-/// Orders that discard name the end they are for, so that a frame that comes twice or late discards nothing: no log has
-/// the same end and last epoch twice with different records.
+/// An order that discards records names the log end that it applies to, so a duplicate or late frame discards nothing:
+/// a log never has the same end offset and last epoch twice with different records.
 public enum AppendOrder: Hashable, Sendable {
-    /// Append the batches; none only spread the news.
+    /// Append the batches. Without batches, the header only updates the high watermark and the log start.
     case append
-    /// Only say whether the logs end alike.
+    /// Only report whether the log ends at the same offset and epoch as the leader's.
     case compare
-    /// Drop what is after the epoch's end, as both logs know it (KIP-101, KIP-279).
+    /// Truncate to the end of the given epoch, in whichever of the two logs it ends first (KIP-101, KIP-279).
     case cut(to: OffsetAndEpoch, ifEnding: OffsetAndEpoch)
-    /// Drop everything and begin again at this offset: the logs have no record in common that is still there.
+    /// Drop everything and restart at this offset, because the logs have no retained record in common.
     case restart(at: Offset, ifEnding: OffsetAndEpoch)
 
     public var dropsRecords: Bool {
@@ -48,7 +48,8 @@ public enum AppendOrder: Hashable, Sendable {
 
 /// A follower's answer about one partition.
 public enum AppendAnswer: Hashable, Sendable {
-    /// The follower's whole log is a beginning of the leader's, but for what retention took. Sent again as more of it becomes durable.
+    /// The follower's whole log is a prefix of the leader's, apart from what retention has deleted. Sent again as more
+    /// of it becomes durable.
     case accepted(logEnd: Offset, durableEnd: Offset, logStart: Offset = .zero)
     /// The logs do not agree at `previous`; nothing was appended.
     case diverged(ReplicaStatus)
@@ -56,6 +57,6 @@ public enum AppendAnswer: Hashable, Sendable {
     case fenced(current: LeaderEpoch)
     /// The follower does not know the partition, or not yet.
     case notHere
-    /// Its disk or the bytes were at fault; nothing was appended.
+    /// The follower's disk failed or the batches were invalid; nothing was appended.
     case failed
 }

@@ -9,12 +9,13 @@ public struct Assignment: Hashable, Sendable {
     public var replicas: [NodeID]
     /// Committed in-sync members, the leader included.
     public var inSync: [NodeID]
-    /// `min.insync.replicas`; counts as the number of replicas where it is larger.
+    /// `min.insync.replicas`. If it exceeds the number of replicas, that number applies instead.
     public var inSyncCountMin: Int
     /// Replicas whose broker is fenced or shutting down: the controller would refuse them (KIP-841).
     public var ineligible: [NodeID]
-    /// All that a move brings are in sync, by an election, and the move goes on: the controller ends it when the leader confirms
-    /// the in-sync set, which it does once it has what those that leave have.
+    /// Whether an election has put all new replicas of a reassignment in sync while the reassignment is still open. The
+    /// controller completes it when the leader confirms the in-sync set, which the leader does once it has the records
+    /// of the departing replicas.
     public var awaitsConfirmation: Bool
 
     public init(
@@ -34,15 +35,15 @@ public struct Assignment: Hashable, Sendable {
 
 /// A change of the in-sync set that the leader asks the controller for (AlterPartition, KIP-497).
 public struct InSyncProposal: Hashable, Sendable {
-    /// A proposed member, and the registration of its broker that the leader talks to (KIP-903).
+    /// A proposed member, with the broker epoch that the leader sees on its link (KIP-903).
     public struct Member: Hashable, Sendable {
         public let node: NodeID
-        /// −1 for the leader itself: the driver knows its own.
+        /// −1 for the leader itself; the driver fills in its own broker epoch.
         public let brokerEpoch: Int64
     }
 
     public let leaderEpoch: LeaderEpoch
-    /// The state the proposal changes; the controller refuses it when there is a newer one.
+    /// The partition epoch that the proposal is based on. The controller refuses the proposal if it has a newer one.
     public let partitionEpoch: PartitionEpoch
     /// In the order of the replicas.
     public let members: [Member]
@@ -50,13 +51,14 @@ public struct InSyncProposal: Hashable, Sendable {
     public var nodes: [NodeID] { members.map(\.node) }
 }
 
-/// What became of a proposal.
+/// The result of a proposal.
 public enum InSyncOutcome: Hashable, Sendable {
     case committed(PartitionEpoch, inSync: [NodeID])
     /// The controller has not applied it and will not: a member is not eligible (KIP-841, KIP-903).
     case ineligible(NodeID)
-    /// The controller knows a newer leader or partition epoch; metadata will tell what holds.
+    /// The controller knows a newer leader epoch or partition epoch; a metadata update will bring the current state.
     case stale
-    /// No answer: it may have been applied. It is asked again, and counted until metadata tells.
+    /// No answer came, so the proposal may have been applied. It is sent again, and its members count for the high
+    /// watermark until the outcome is known.
     case unknown
 }

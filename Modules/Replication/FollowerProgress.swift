@@ -6,64 +6,65 @@ public import Primitives
 public struct FollowerView: Hashable, Sendable {
     public let node: NodeID
     public let isInSync: Bool
-    /// The follower's whole log is known to be a beginning of the leader's, over the link that is up.
+    /// Whether the follower's whole log is known, over the current link, to be a prefix of the leader's.
     public let isMatched: Bool
-    /// Each replica removes by itself what is past its retention.
+    /// The follower's own log start; each replica applies retention independently.
     public let logStart: Offset
     public let logEnd: Offset
     public let durableEnd: Offset
     /// Records the leader has and the follower has not made durable.
     public let lag: Int64
-    /// When it last had everything; nil when never in this leader epoch.
+    /// When the follower was last fully caught up; nil if it never was in this leader epoch.
     public let lastCaughtUp: Instant?
 }
 
 struct FollowerProgress: Sendable {
     enum Phase: Hashable {
-        /// No link.
+        /// There is no link to the follower.
         case away
-        /// Left alone until then.
+        /// The leader sends the follower nothing until the given time.
         case resting(until: Instant)
-        /// To be asked whether the logs end alike.
+        /// The leader will next ask whether the logs end at the same offset and epoch.
         case comparing
-        /// To be ordered to change the log it said it had.
+        /// The leader will next order the follower to truncate or restart the log that it reported.
         case ordering(AppendOrder, previous: OffsetAndEpoch, because: ReplicaStatus)
-        /// Asked, or ordered because of what it said, and not answered.
+        /// The leader awaits the answer to a comparison, or to an order that was based on the given status.
         case waiting(because: ReplicaStatus?)
-        /// The log ends at or before `next` and agrees; `reading` names the plan whose batches the driver reads.
+        /// The follower's log matches and ends at or before `next`. `reading` is the serial of the plan whose batches
+        /// the driver is reading.
         case copying(reading: UInt64?)
     }
 
-    /// Batches under way.
+    /// Batches in flight.
     struct Flight: Hashable {
         let end: Offset
         let byteCount: Int
     }
 
     let node: NodeID
-    /// Of the broker at the other end of the link; nil without one.
+    /// The epoch of the broker at the other end of the link; nil without a link.
     var brokerEpoch: Int64?
     var phase = Phase.away
     /// Where the next append begins.
     var next = Offset.zero
     /// An append has been accepted over this link.
     var isMatched = false
-    /// The logs agree by what the follower said; until it says so itself, nothing of it counts.
+    /// The follower's reported status matches this log, but it counts only after the follower accepts an append.
     var mustConfirm = false
     var logStart = Offset.zero
     var logEnd = Offset.zero
-    /// Counts for the high watermark, also while the link is lost: what is durable stays so.
+    /// Counts for the high watermark even while the link is down, because durable records stay durable.
     var durableEnd = Offset.zero
     var flights: [Flight] = []
     var inFlightByteCount = 0
     var toldHighWatermark = Offset.zero
     var toldLogStart = Offset.zero
     var lastCaughtUp: Instant?
-    /// It has no log that it can write to; a partition without new records shows nothing else of that.
+    /// Since when the follower has had no log that it can write to. On an idle partition lag would not reveal this.
     var refusesSince: Instant?
-    /// The leader's end at some time: reaching it proves the follower was level then.
+    /// The leader's log end at a past time. A follower that reaches it counts as caught up as of that time.
     var mark: (end: Offset, at: Instant)?
-    /// A proposal with it was refused; not proposed again before.
+    /// After the controller refused this follower as a member, it is not proposed again before this time.
     var barredUntil: Instant?
 
     init(_ node: NodeID) { self.node = node }
@@ -86,7 +87,7 @@ struct FollowerProgress: Sendable {
         flights.removeFirst(count)
     }
 
-    /// Takes note of what the follower has, with the leader's end at this time (as Kafka's `lastCaughtUpTimeMs`).
+    /// Updates `lastCaughtUp` from the follower's progress and the leader's log end (Kafka's `lastCaughtUpTimeMs`).
     mutating func noteCaughtUp(reached: Offset, leaderEnd: Offset, at now: Instant) {
         if reached >= leaderEnd {
             lastCaughtUp = now

@@ -3,17 +3,18 @@
 public import Primitives
 internal import RecordBatch
 
-/// One partition's follower: decides what to do with what a leader sends, and up to where it may serve reads (KIP-392).
+/// The follower of one partition. Decides what to do with the leader's appends, and up to which offset
+/// it may serve reads (KIP-392).
 ///
-/// Holds no log: the caller brings the standing of the log with each question, carries out the decision, and tells what
-/// came of it. Lives in memory only; a fresh one after a restart begins by comparing logs.
+/// It holds no log: the caller passes in the log's status, carries out the decision and reports the result. Its state
+/// is not persisted, so after a restart it begins by comparing logs.
 /// - SeeAlso: docs/decisions/0014-replication.md
 public struct FollowerReplica: Sendable {
-    /// Of the newest leader heard of, by metadata or by an append.
+    /// The newest leader epoch seen in metadata or in an append.
     public private(set) var leaderEpoch: LeaderEpoch
     /// First offset that consumers may not read; goes back only when the log is cut below it.
     public private(set) var highWatermark: Offset
-    /// Whether the whole log is known to be a beginning of the leader's.
+    /// Whether the whole log is known to be a prefix of the leader's.
     public private(set) var isMatched = false
 
     /// - Parameter highWatermark: The last one known; the log start after a restart.
@@ -22,16 +23,17 @@ public struct FollowerReplica: Sendable {
         self.highWatermark = highWatermark
     }
 
-    /// Takes note of a leader that metadata names; an older one changes nothing.
+    /// Records a leader epoch from metadata. An older epoch is ignored.
     public mutating func follow(_ epoch: LeaderEpoch) {
         guard epoch > leaderEpoch else { return }
         leaderEpoch = epoch
         isMatched = false
     }
 
-    /// Decides about an append. A header of a newer leader is believed: epochs come from the controller only.
+    /// Decides what to do with an append. A newer leader epoch in the header is trusted, because only
+    /// the controller assigns epochs.
     ///
-    /// After `.cut` and `.restart` are carried out and reported with `discarded`, ask again with the new standing.
+    /// After carrying out `.cut` or `.restart` and reporting it with `discarded`, call this again with the new status.
     public mutating func decide(
         on header: AppendHeader, status: ReplicaStatus, epochs: some EpochTable
     ) -> FollowerDecision {
@@ -49,7 +51,7 @@ public struct FollowerReplica: Sendable {
         let isHere =
             switch header.order {
             case .append: header.previous.offset <= status.logEnd
-            // Who is asked says where it ends, even when what it has agrees.
+            // A follower that is asked to compare reports a different log end even if its log is a matching prefix.
             case .compare: header.previous.offset == status.logEnd
             case .cut, .restart: true
             }
@@ -60,13 +62,13 @@ public struct FollowerReplica: Sendable {
         return .append(from: status.logEnd)
     }
 
-    /// Takes note that the batches of an append are in the log, which ends at `logEnd` now.
+    /// Records that the batches of an append are in the log, which now ends at `logEnd`.
     public mutating func appended(_ header: AppendHeader, logEnd: Offset) {
         guard header.leaderEpoch == leaderEpoch, isMatched else { return }
         note(header, logEnd: logEnd)
     }
 
-    /// Takes note that the log was cut or begun again, and ends at `logEnd` now.
+    /// Records that the log was truncated or restarted, and now ends at `logEnd`.
     public mutating func discarded(logEnd: Offset) {
         highWatermark = min(highWatermark, logEnd)
         isMatched = false
@@ -76,14 +78,14 @@ public struct FollowerReplica: Sendable {
         highWatermark = max(highWatermark, min(header.highWatermark, logEnd))
     }
 
-    /// Whether the logs are equal up to where this one ends. An epoch that the leader does not know belongs to a record
-    /// that it no longer has.
+    /// Whether the logs are equal up to the end of this one. An epoch of `.none` from the leader means that it no
+    /// longer has the record before that offset.
     private static func agrees(with previous: OffsetAndEpoch, status: ReplicaStatus) -> Bool {
         guard previous.offset == status.logEnd else { return false }
         return status.isEmpty || previous.epoch == .none || previous.epoch == status.lastEpoch
     }
 
-    /// The end both logs may have in common, as far as this one can tell.
+    /// The offset to truncate to: the highest at which the two logs may still agree, judging by this log's epochs.
     private static func cut(
         for target: OffsetAndEpoch, status: ReplicaStatus, epochs: some EpochTable
     ) -> Offset {
@@ -91,10 +93,10 @@ public struct FollowerReplica: Sendable {
         return max(status.logStart, min(own.offset, target.offset))
     }
 
-    /// The whole batches in `bytes` from the one that begins at `offset` on: those before are in the log already.
+    /// The batches in `bytes` from `offset` on; the earlier ones are already in the log.
     ///
-    /// What does not parse is left in, for the log to refuse; so is what stands for compacted offsets on both sides of
-    /// `offset`, of which the log takes the rest.
+    /// Bytes that do not parse are left in, for the log to refuse. A filler batch for compacted offsets that spans
+    /// `offset` is also left in, and the log appends the part that it lacks.
     public static func batches(in bytes: SharedBytes, from offset: Offset) -> SharedBytes {
         var position = 0
         do throws(DecodeError) {
@@ -112,18 +114,18 @@ public struct FollowerReplica: Sendable {
 
 /// What a follower does with an append.
 public enum FollowerDecision: Hashable, Sendable {
-    /// Append the batches from this offset on; those before are there. With none left, answer at once.
+    /// Append the batches from this offset on; the log has the earlier ones. If none are left, answer at once.
     case append(from: Offset)
     /// Drop the records from this offset on, then ask again.
     case cut(to: Offset)
     /// Drop all records and begin at this offset, then ask again.
     case restart(at: Offset)
-    /// Touch nothing and say so.
+    /// Leave the log unchanged and send this answer.
     case answer(AppendAnswer)
 }
 
 extension BatchHeader {
-    /// Whether all its offsets lie before `offset`. A garbled header may have any, so nothing is added up.
+    /// Whether all offsets of the batch are before `offset`. Adds nothing, because a corrupt header could overflow.
     fileprivate func ends(before offset: Offset) -> Bool {
         baseOffset < .zero || Int64(lastOffsetDelta) < offset.distance(from: baseOffset)
     }

@@ -3,9 +3,9 @@
 public import Primitives
 
 extension LeaderReplica {
-    /// Takes note of a follower's answer that came over the link that is up.
+    /// Handles a follower's answer that arrived over the current link.
     ///
-    /// - Parameter epoch: The leader epoch the answer is for; that of another leader is of no interest.
+    /// - Parameter epoch: The leader epoch that the answer is for. Answers for other epochs are ignored.
     public mutating func acknowledged(
         from node: NodeID, _ answer: AppendAnswer, in epoch: LeaderEpoch, at now: Instant, epochs: some EpochTable
     ) {
@@ -26,7 +26,7 @@ extension LeaderReplica {
     }
 
     private mutating func accept(_ index: Int, logEnd end: Offset, durableEnd: Offset, at now: Instant) {
-        // Records that this leader does not have cannot agree with its own: ask again.
+        // A follower that is ahead of this leader cannot match it. Compare again after a pause.
         guard end <= logEnd else {
             followers[index].clearFlights()
             followers[index].phase = .resting(until: now.advanced(byMilliseconds: settings.retryMilliseconds))
@@ -38,14 +38,14 @@ extension LeaderReplica {
             followers[index].phase = .copying(reading: nil)
             followers[index].next = end
         case .copying: break
-        // An answer to something sent before; what is asked next tells more.
+        // This answers an earlier message; the next comparison or order will give the current state.
         case .away, .resting, .comparing, .ordering: return
         }
         if followers[index].isMatched {
             followers[index].logEnd = max(followers[index].logEnd, end)
             followers[index].durableEnd = max(followers[index].durableEnd, durableEnd)
         } else {
-            // What it had before the link was lost it may have lost with its disk.
+            // The follower may have lost its disk while the link was down, so its earlier offsets are replaced.
             followers[index].isMatched = true
             (followers[index].logEnd, followers[index].durableEnd) = (end, durableEnd)
         }
@@ -54,12 +54,12 @@ extension LeaderReplica {
         advanceHighWatermark()
     }
 
-    /// Finds where the logs part, by epochs alone (KIP-101, KIP-279): each order drops only records that this log does not
-    /// have, and the follower answers with what is left until the rest agrees.
+    /// Finds where the logs diverge, by epochs alone (KIP-101, KIP-279). Each order drops only records that this log
+    /// does not have. The follower answers with its new status, and this repeats until the logs agree.
     private mutating func resolve(_ index: Int, _ status: ReplicaStatus, _ epochs: some EpochTable) {
         switch followers[index].phase {
         case .away, .resting: return
-        // It said so before, and the order is on its way.
+        // The follower reported this status before, and the resulting order is pending.
         case .waiting(because: status), .ordering(_, _, because: status): return
         case .waiting, .ordering, .comparing, .copying: break
         }

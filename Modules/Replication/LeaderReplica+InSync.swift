@@ -3,10 +3,11 @@
 public import Primitives
 
 extension LeaderReplica {
-    /// The change of the in-sync set to ask the controller for, if any; one at a time.
+    /// The next change of the in-sync set to propose to the controller, if any. Only one is pending at a time.
     ///
-    /// Members that have not had everything for `lagMillisecondsMax` go; replicas that have all that is committed, and all
-    /// of earlier epochs, come. Those count for the high watermark from now on, before the controller decides.
+    /// Members that have not been caught up for `lagMillisecondsMax` are removed. Replicas that have all committed
+    /// records, and all records of earlier epochs, are added; they count for the high watermark at once, before the
+    /// controller decides.
     public mutating func nextProposal(at now: Instant) -> InSyncProposal? {
         guard newerEpoch == nil else { return nil }
         if let pending = proposal {
@@ -30,7 +31,7 @@ extension LeaderReplica {
         return content
     }
 
-    /// Takes note of what became of a proposal. One that metadata has overtaken changes nothing.
+    /// Handles the result of a proposal. It is ignored if newer metadata has superseded the proposal.
     public mutating func proposalAnswered(_ content: InSyncProposal, _ outcome: InSyncOutcome, at now: Instant) {
         guard proposal?.content == content else { return }
         let retryAt = now.advanced(byMilliseconds: settings.retryMilliseconds)
@@ -46,7 +47,7 @@ extension LeaderReplica {
             }
             (proposal, proposalsRestUntil) = (nil, retryAt)
             advanceHighWatermark()
-        // Counted on, as it may have been applied before; metadata ends it.
+        // An earlier attempt may have been applied, so the proposal counts until newer metadata arrives.
         case .stale: break
         case .unknown:
             proposal?.isUnderWay = false

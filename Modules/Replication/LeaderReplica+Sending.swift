@@ -5,16 +5,16 @@ public import Primitives
 /// What to send to one follower now.
 public struct AppendPlan: Hashable, Sendable {
     public let header: AppendHeader
-    /// Read batches from `header.previous.offset` on, up to this many bytes but at least one batch, tell `sent`, and send
-    /// them after the header. 0: the header alone, nothing to tell.
+    /// The caller reads at least one batch and at most this many bytes from `header.previous.offset`, calls `sent`, and
+    /// sends them after the header. If 0, it sends only the header and need not call `sent`.
     public let byteCountMax: Int
     let serial: UInt64
 }
 
 extension LeaderReplica {
-    /// Takes note that frames to `node` arrive again, from now on and in order. Its log is compared first.
+    /// Records that a link to `node` is up and delivers frames in order. The follower's log is compared first.
     ///
-    /// - Parameter brokerEpoch: The registration of the broker at the other end (KIP-903).
+    /// - Parameter brokerEpoch: The epoch of the broker at the other end (KIP-903).
     public mutating func linkUp(to node: NodeID, brokerEpoch: Int64) {
         guard let index = index(of: node) else { return }
         followers[index].clearFlights()
@@ -22,13 +22,14 @@ extension LeaderReplica {
         followers[index].phase = .comparing
     }
 
-    /// Takes note that frames and answers under way may be lost. Answers of the old link must not be told from now on.
+    /// Records that frames and answers in flight may be lost. The caller must not pass on later answers
+    /// of the old link.
     public mutating func linkLost(to node: NodeID) {
         guard let index = index(of: node) else { return }
         followers[index].forgetLink()
     }
 
-    /// Ends the rests that are over.
+    /// Resumes sending to followers whose retry pause is over.
     public mutating func timePassed(at now: Instant) {
         for index in followers.indices {
             guard case .resting(let end) = followers[index].phase, end <= now else { continue }
@@ -46,7 +47,7 @@ extension LeaderReplica {
         }
     }
 
-    /// Batches under way to `node`, in bytes.
+    /// Bytes of batches in flight to `node`.
     public func inFlightByteCount(to node: NodeID) -> Int {
         index(of: node).map { followers[$0].inFlightByteCount } ?? 0
     }
@@ -61,11 +62,12 @@ extension LeaderReplica {
         follower.next < logEnd && follower.inFlightByteCount < settings.inFlightByteCountMax
     }
 
-    /// What `node` is to be sent next; nil when that is nothing, or when enough is under way.
+    /// What to send to `node` next; nil if there is nothing, or if enough is in flight.
     ///
-    /// A plan without batches counts as sent. After one with batches the next comes when `sent` or `notSent` was told.
-    /// - Parameter byteCountMax: Bound of the batches, by the room in the frame and the follower's quota; with 0 only
-    ///   what needs no batches is planned.
+    /// A plan without batches counts as sent. After a plan with batches, the caller must call `sent` or `notSent` to
+    /// get the next one.
+    /// - Parameter byteCountMax: The limit for the batches, from the room in the frame and the follower's quota. With
+    ///   0, only messages without batches are planned.
     public mutating func nextAppend(
         to node: NodeID, byteCountMax: Int, epochs: some EpochTable
     ) -> AppendPlan? {
@@ -77,7 +79,7 @@ extension LeaderReplica {
             followers[index].phase = .waiting(because: status)
             return plan(order, at: previous, byteCountMax: 0, index)
         case .copying(reading: nil):
-            // What it lacks has been deleted since.
+            // The records that the follower needs next have been deleted.
             guard followers[index].next >= logStart else { return compare(index, epochs) }
             let previous = position(followers[index].next, epochs)
             guard hasRoom(followers[index]), byteCountMax > 0 else {
@@ -92,10 +94,10 @@ extension LeaderReplica {
         }
     }
 
-    /// Takes note of the batches that go with a plan's header.
+    /// Records the batches that are sent with a plan's header.
     ///
     /// - Parameter end: Offset after the last batch.
-    /// - Returns: False when the follower's link or log has changed meanwhile: throw the plan away.
+    /// - Returns: false if the follower's link or log has changed in the meantime; the caller then discards the plan.
     @discardableResult
     public mutating func sent(_ plan: AppendPlan, to node: NodeID, through end: Offset, byteCount: Int) -> Bool {
         guard let index = index(of: node), followers[index].phase == .copying(reading: plan.serial) else {
@@ -110,20 +112,20 @@ extension LeaderReplica {
         return true
     }
 
-    /// Takes note that the batches of a plan could not be read or sent; they are planned again when asked.
+    /// Records that the batches of a plan could not be read or sent. `nextAppend` will plan them again.
     public mutating func notSent(_ plan: AppendPlan, to node: NodeID) {
         guard let index = index(of: node), followers[index].phase == .copying(reading: plan.serial) else { return }
         followers[index].phase = .copying(reading: nil)
     }
 
-    /// Whether `node` has not been told the high watermark or log start that holds now.
+    /// Whether `node` has yet to be told the current high watermark or log start.
     public func needsHighWatermark(to node: NodeID) -> Bool {
         guard newerEpoch == nil, let index = index(of: node), followers[index].isMatched else { return false }
         guard case .copying(reading: nil) = followers[index].phase else { return false }
         return followers[index].toldHighWatermark < highWatermark || followers[index].toldLogStart < logStart
     }
 
-    /// A header that only spreads the news, to be sent without batches; nil when there is none.
+    /// A header without batches that carries a new high watermark or log start; nil if neither has changed.
     public mutating func announcement(to node: NodeID, epochs: some EpochTable) -> AppendHeader? {
         guard needsHighWatermark(to: node), let index = index(of: node), followers[index].next >= logStart else {
             return nil

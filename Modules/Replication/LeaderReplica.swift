@@ -2,17 +2,17 @@
 
 public import Primitives
 
-/// One partition's leader in one leader epoch: what each follower is sent next, the high watermark, and which changes of
-/// the in-sync set to ask the controller for.
+/// The leader of one partition for one leader epoch. Decides what each follower is sent next, where the high watermark
+/// is, and which changes of the in-sync set to propose to the controller.
 ///
-/// Knows no log, link or clock: facts come in as calls, decisions are asked for. One value lives for one leader epoch,
-/// and a process must never lead in an epoch it led before it was started: what it had not synchronized then is gone.
+/// It has no access to a log, link or clock: the caller reports facts and asks for decisions. A process must never lead
+/// in an epoch that it led before a restart, because the records that it had not synchronized may be gone.
 /// - SeeAlso: docs/decisions/0014-replication.md; KIP-101, KIP-279, KIP-497, KIP-841, KIP-903, KIP-966
 public struct LeaderReplica: Sendable {
     public let node: NodeID
     public let leaderEpoch: LeaderEpoch
-    /// Where the log ended when the epoch began: a member must have all of it, and clients that ask for the end wait
-    /// until the high watermark is there (KIP-207).
+    /// The log end when the epoch began. A replica must reach it to join the in-sync set, and clients that ask for the
+    /// end offset wait until the high watermark reaches it (KIP-207).
     public let epochStart: Offset
     public var settings: ReplicationSettings
     public internal(set) var assignment: Assignment
@@ -21,13 +21,13 @@ public struct LeaderReplica: Sendable {
     public internal(set) var durableEnd: Offset
     /// First offset that is not committed. Never goes back.
     public internal(set) var highWatermark: Offset
-    /// A follower knows a newer leader: this one waits for metadata and sends nothing.
+    /// Set when a follower reports a newer leader epoch. This leader then sends nothing and waits for metadata.
     public internal(set) var newerEpoch: LeaderEpoch?
 
     /// Ascending by node.
     var followers: [FollowerProgress] = []
     var proposal: Proposal?
-    /// After a refusal nothing is proposed before.
+    /// After a refusal, no proposal is made before this time.
     var proposalsRestUntil: Instant?
     var lastPlan: UInt64 = 0
 
@@ -38,7 +38,7 @@ public struct LeaderReplica: Sendable {
     }
 
     /// - Parameters:
-    ///   - standing: The log's, as this epoch begins.
+    ///   - status: The status of the log as this epoch begins.
     ///   - highWatermark: The last one known as follower or leader; the log start after a restart.
     public init(
         node: NodeID, leaderEpoch: LeaderEpoch, assignment: Assignment, status: ReplicaStatus,
@@ -57,7 +57,7 @@ public struct LeaderReplica: Sendable {
         advanceHighWatermark()
     }
 
-    /// Fewer members than `min.insync.replicas`: producers that want all of them are refused, and nothing is committed.
+    /// Whether the in-sync set is below `min.insync.replicas`. Then `acks=all` is refused and nothing is committed.
     public var isUnderMinInSync: Bool { assignment.inSync.count < assignment.effectiveInSyncCountMin }
     /// Whether records are committed as soon as this broker's disk has them.
     public var commitsAlone: Bool { !isUnderMinInSync && mayBeInSync.allSatisfy { $0 == node } }
@@ -78,11 +78,11 @@ public struct LeaderReplica: Sendable {
 // MARK: The log
 
 extension LeaderReplica {
-    /// Takes note that records are in the log's file up to `end`.
+    /// Records that the log has been written up to `end`, though not necessarily synchronized.
     public mutating func appended(_ end: Offset, at now: Instant) {
         precondition(end >= logEnd, "the log ends at \(end) after \(logEnd)")
         for index in followers.indices where end > logEnd && reached(followers[index]) >= logEnd {
-            // Level until now, however long ago the last record came.
+            // The follower was caught up until now, however long ago the last record arrived.
             followers[index].lastCaughtUp = now
             followers[index].mark = (end, now)
         }
@@ -90,13 +90,13 @@ extension LeaderReplica {
         if settings.countsUnsynchronized { advanceHighWatermark() }
     }
 
-    /// Takes note that records are on stable storage up to `end`.
+    /// Records that the log is durable up to `end`.
     public mutating func synchronized(_ end: Offset) {
         durableEnd = max(durableEnd, end)
         advanceHighWatermark()
     }
 
-    /// Takes note that the log begins at `start` now. Followers learn it with the next append.
+    /// Records the new log start. Followers learn of it with the next append.
     public mutating func logStartMoved(_ start: Offset) {
         logStart = max(logStart, start)
         highWatermark = max(highWatermark, logStart)
@@ -106,16 +106,16 @@ extension LeaderReplica {
 // MARK: Metadata
 
 extension LeaderReplica {
-    /// Takes over what metadata says; an older partition epoch changes nothing.
+    /// Applies an assignment from metadata, unless its partition epoch is older than the current one.
     ///
-    /// - Returns: Whether it was taken over.
+    /// - Returns: Whether it was applied.
     @discardableResult
     public mutating func assignmentChanged(_ newer: Assignment, at now: Instant) -> Bool {
         guard newer.partitionEpoch >= assignment.partitionEpoch else { return false }
         if newer.partitionEpoch > assignment.partitionEpoch { proposal = nil }
         let hasSkipped = newer.partitionEpoch > assignment.partitionEpoch.next
         for index in followers.indices where !assignment.inSync.contains(followers[index].node) {
-            // A new member gets the full time before it is judged.
+            // A new member gets the full lag time before it can be removed.
             if newer.inSync.contains(followers[index].node) { followers[index].lastCaughtUp = now }
         }
         assignment = newer
@@ -125,7 +125,8 @@ extension LeaderReplica {
         return true
     }
 
-    /// An assignment between two that are known may have taken a replica away, with its records, and given it back.
+    /// Compares the logs of the out-of-sync followers again. An assignment that this leader skipped may have removed a
+    /// replica, deleting its records, before a later one added it back.
     private mutating func compareOutsiders() {
         for index in followers.indices where !assignment.inSync.contains(followers[index].node) {
             switch followers[index].phase {
@@ -148,10 +149,10 @@ extension LeaderReplica {
         }
     }
 
-    /// Whether nothing is committed that `node` does not have: it is in sync, or may be without our knowing.
+    /// Whether the high watermark waits for `node`: it is in sync, or a pending proposal may have made it so.
     public func awaits(_ node: NodeID) -> Bool { mayBeInSync.contains(node) }
 
-    /// Members, and those who may be members already without our knowing (KIP-497).
+    /// The in-sync set, plus the replicas that a pending proposal may already have added (KIP-497).
     private var mayBeInSync: [NodeID] {
         guard let proposal else { return assignment.inSync }
         return assignment.inSync + proposal.content.nodes.filter { !assignment.inSync.contains($0) }

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How fast a broker copies for moves: as fast as nobody who waits for this broker feels it.
+/// Limits the rate of replica moves on a broker so that client latency stays normal.
 ///
-/// The driver tells what happened window by window, and copies in the next one no faster than `bytesPerSecond`. Waits are
-/// compared with what is usual here while nothing is copied; at the least rate, which is held whatever it costs, they are
-/// what is usual.
+/// The driver reports measurements window by window, and copies no faster than `bytesPerSecond` in the next window.
+/// Latencies are compared with a baseline that is learned while nothing is copied. The minimum rate is kept whatever it
+/// costs, so latencies at that rate also become the baseline.
 /// - SeeAlso: docs/decisions/0023-moves-give-way.md
 public struct MovePace: Sendable {
-    /// One second, more or less: the rate changes once in it.
+    /// The measurements of about one second. The rate changes once per window.
     public struct Window: Sendable {
-        /// Of producers for this broker's answers.
+        /// How long producers waited for this broker's responses.
         public var producers: Waits
-        /// Of leaders for this broker, as a follower that is in sync.
+        /// How long leaders waited for this broker as an in-sync follower.
         public var leaders: Waits
-        /// For moves, sent and received.
+        /// Bytes sent and received for moves.
         public var copiedByteCount: Int64
         /// Whether there was more to copy than the rate allowed.
         public var isHeldBack: Bool
@@ -25,10 +25,10 @@ public struct MovePace: Sendable {
             (self.copiedByteCount, self.isHeldBack) = (copiedByteCount, isHeldBack)
         }
 
-        /// A large batch can take more than a window to be paid for.
+        /// Also true while held back, because paying for one large batch can take more than a window.
         public var isCopying: Bool { copiedByteCount > 0 || isHeldBack }
 
-        /// The same time, of two shards.
+        /// Combines the measurements of two shards for the same period.
         public static func + (left: Window, right: Window) -> Window {
             Window(
                 producers: left.producers + right.producers, leaders: left.leaders + right.leaders,
@@ -37,24 +37,24 @@ public struct MovePace: Sendable {
         }
     }
 
-    /// Fewer say too little: they are counted to those of the next window.
+    /// With fewer samples a window is not judged, and its samples carry over to the next.
     static let sampleCountMin: Int64 = 16
-    /// Windows with fewer samples after which nobody is there to be disturbed.
+    /// After this many windows with too few samples, the broker counts as idle and the rate may rise.
     static let quietCountMax = 3
-    /// Windows at the least rate after which what is felt is not the copying's doing.
+    /// After this many windows at the minimum rate, high latency is no longer attributed to the copying.
     static let flooredCountMax = 3
 
-    /// Between the least and the greatest rate.
+    /// The current rate, between `least` and `greatest`.
     public private(set) var bytesPerSecond: Int64
-    /// How often the rate was lowered because somebody waited longer than usual.
+    /// How often the rate was lowered because latency rose above the baseline.
     public private(set) var slowdownCount: UInt64 = 0
     private var least: Int64
     private var greatest: Int64
     private var producers = UsualWait()
     private var leaders = UsualWait()
-    /// The rate doubles until somebody feels it.
+    /// Slow start: the rate doubles until latency rises.
     private var isStarting = true
-    /// What was felt in the window after a slowdown began before it.
+    /// Set for the window after a slowdown, which is ignored because its waits began before the slowdown.
     private var isSettling = false
     private var quietCount = 0
     private var flooredCount = 0
@@ -67,7 +67,7 @@ public struct MovePace: Sendable {
         bytesPerSecond = self.least
     }
 
-    /// Changes the bounds; where they contradict each other the greatest rate counts.
+    /// Changes the bounds. If `least` exceeds `greatest`, `greatest` wins.
     public mutating func change(least: Int64, greatest: Int64) {
         precondition(least > 0 && greatest > 0, "copying at \(least) to \(greatest) bytes a second")
         self.least = min(least, greatest)
@@ -75,7 +75,7 @@ public struct MovePace: Sendable {
         bytesPerSecond = min(max(bytesPerSecond, self.least), greatest)
     }
 
-    /// Takes a window that has ended, and sets the rate of the next.
+    /// Sets the rate of the next window from the one that has just ended.
     public mutating func ended(_ window: Window) {
         let latencyChange = max(producers.judge(window.producers), leaders.judge(window.leaders))
         guard window.isCopying else { return rest() }
@@ -93,7 +93,8 @@ public struct MovePace: Sendable {
         }
     }
 
-    /// Nothing is copied: what is felt now is usual, and the next move begins slowly.
+    /// Called while nothing is copied: learns the current latency as the baseline, and makes the next
+    /// move start slowly.
     private mutating func rest() {
         learn(isLonger: true)
         bytesPerSecond = least
@@ -125,9 +126,9 @@ public struct MovePace: Sendable {
     }
 }
 
-/// What a wait says beside what is usual.
+/// How the latency of a window compares with the baseline.
 private enum LatencyChange: Int, Comparable {
-    /// Too few waited.
+    /// There were too few samples to tell.
     case nothing
     case usual
     case longer
@@ -136,14 +137,14 @@ private enum LatencyChange: Int, Comparable {
     static func < (left: LatencyChange, right: LatencyChange) -> Bool { left.rawValue < right.rawValue }
 }
 
-/// The mean wait of those who wait for one thing, smoothed over about eight windows.
+/// The baseline for one kind of wait: its mean, smoothed over about eight windows.
 private struct UsualWait: Sendable {
     private var nanoseconds: Int64?
-    /// Too few to say anything yet.
+    /// Samples collected until there are enough to judge.
     private var gathered = Waits()
     private var latest: Int64?
 
-    /// By an eighth longer than usual is longer; the double is much longer.
+    /// More than an eighth above the baseline is `.longer`; more than twice the baseline is `.muchLonger`.
     mutating func judge(_ waits: Waits) -> LatencyChange {
         gathered = gathered + waits
         latest = nil
@@ -155,7 +156,8 @@ private struct UsualWait: Sendable {
         return mean > usual + usual / 8 ? .longer : .usual
     }
 
-    /// Takes the last window for usual: its mean counts an eighth, and no more than twice the usual.
+    /// Adds the last window's mean to the baseline with a weight of one eighth, capped at twice the baseline. The
+    /// baseline rises only if `isLonger` is true.
     mutating func learn(isLonger: Bool) {
         guard let latest else { return }
         guard let usual = nanoseconds else { return nanoseconds = latest }

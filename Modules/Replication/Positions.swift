@@ -4,7 +4,8 @@ public import Primitives
 
 /// An offset, and the leader epoch of the record before it.
 ///
-/// Two logs that both have a record with this offset and epoch are equal up to there: one leader wrote each epoch, in order.
+/// Two logs that both have a record with this offset and epoch are equal up to there: one leader wrote
+/// each epoch, in order.
 public struct OffsetAndEpoch: Hashable, Sendable {
     public var offset: Offset
     /// `.none` where no record is before `offset`, or none that is still known.
@@ -16,7 +17,7 @@ public struct OffsetAndEpoch: Hashable, Sendable {
     }
 }
 
-/// What the cores ask a log about the leaders that wrote it (KIP-101). Answers count records below the log start as unknown.
+/// Looks up the leader epochs of a log (KIP-101). Records before the log start count as unknown.
 public protocol EpochTable {
     /// Epoch of the record at `offset`; `.none` when it is not known.
     func epoch(of offset: Offset) -> LeaderEpoch

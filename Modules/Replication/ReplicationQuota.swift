@@ -2,12 +2,13 @@
 
 public import Primitives
 
-/// How fast throttled replicas may copy: `leader.replication.throttled.rate` and its follower twin (KIP-73).
+/// Limits how fast throttled replicas copy: `leader.replication.throttled.rate` and
+/// `follower.replication.throttled.rate` (KIP-73).
 ///
-/// A bucket that holds the bytes of some time. One send may overdraw it, because a batch is not divisible; the debt is
-/// waited off before the next.
+/// This is a token bucket. One send may overdraw it, because a batch cannot be split; the next send then waits until
+/// the debt is paid.
 public struct ReplicationQuota: Sendable {
-    /// Nil sets no bound.
+    /// nil means unlimited.
     public private(set) var bytesPerSecond: Int64?
     private let bucketMilliseconds: Int64
     private let grainMax: Int64
@@ -15,8 +16,9 @@ public struct ReplicationQuota: Sendable {
     private var refilledAt: Instant
 
     /// - Parameters:
-    ///   - bucketMilliseconds: Of what time the bytes may be saved up.
-    ///   - grain: Fewer bytes are not allowed, as each send costs the receiver a synchronize; at most those of a second.
+    ///   - bucketMilliseconds: The capacity of the bucket, as a duration at the given rate.
+    ///   - grain: The smallest allowance in bytes, because each send costs the receiver a disk synchronization. It is
+    ///     capped at one second's worth.
     public init(bytesPerSecond: Int64?, bucketMilliseconds: Int64 = 1000, grain: Int = 1, at now: Instant) {
         precondition(bytesPerSecond ?? 1 > 0, "a rate of \(bytesPerSecond ?? 0) bytes per second")
         precondition(bucketMilliseconds > 0 && grain > 0, "\(bucketMilliseconds) ms of bytes, \(grain) at least")
@@ -28,7 +30,7 @@ public struct ReplicationQuota: Sendable {
         balance = bytesPerSecond.map(capacity) ?? 0
     }
 
-    /// Changes the rate; what was saved up is kept as far as the new bucket holds it, and all of it when the rate is the same.
+    /// Changes the rate. The balance is kept, up to the capacity of the new bucket; the same rate changes nothing.
     public mutating func change(bytesPerSecond rate: Int64?, at now: Instant) {
         guard rate != bytesPerSecond else { return }
         refill(at: now)
@@ -37,21 +39,21 @@ public struct ReplicationQuota: Sendable {
         bytesPerSecond = rate
     }
 
-    /// Bytes that may be sent now; 0 while a debt is waited off.
+    /// Bytes that may be sent now; 0 while the balance is below the grain.
     public mutating func allowance(at now: Instant) -> Int {
         guard let rate = bytesPerSecond else { return .max }
         refill(at: now)
         return balance >= grain(rate) ? Int(balance) : 0
     }
 
-    /// Takes note that bytes were sent.
+    /// Charges bytes that were sent.
     public mutating func spend(_ byteCount: Int, at now: Instant) {
         guard bytesPerSecond != nil else { return }
         refill(at: now)
         balance -= Int64(byteCount)
     }
 
-    /// Gives bytes that come on top of the rate. What cannot be saved up, 4 MiB beside the bucket, is lost.
+    /// Grants bytes in addition to the rate. The balance is capped at the bucket's capacity plus 4 MiB.
     public mutating func grant(_ byteCount: Int64, at now: Instant) {
         guard let rate = bytesPerSecond, byteCount > 0 else { return }
         refill(at: now)
@@ -59,7 +61,7 @@ public struct ReplicationQuota: Sendable {
         balance = max(balance, Int64(clamping: min(Int128(balance) + Int128(byteCount), held)))
     }
 
-    /// When bytes may be sent again; now or earlier when they may at once.
+    /// When bytes may be sent again. A time that is not in the future means at once.
     public var nextAllowance: Instant {
         guard let rate = bytesPerSecond, balance < grain(rate) else { return refilledAt }
         let missing = Int128(grain(rate)) - Int128(balance)
@@ -79,7 +81,7 @@ public struct ReplicationQuota: Sendable {
         let earned = elapsed * Int128(rate) / 1_000_000_000
         guard earned > 0 else { return }
         balance = max(balance, Int64(min(Int128(capacity(rate)), Int128(balance) + earned)))
-        // Only the time that was paid for, so that frequent questions lose no fraction of a byte.
+        // Advance only by the time that earned whole bytes, so that frequent calls lose no fractions.
         let paid = min(elapsed, (earned * 1_000_000_000 + Int128(rate) - 1) / Int128(rate))
         refilledAt = Instant(nanoseconds: refilledAt.nanoseconds + Int64(paid))
     }

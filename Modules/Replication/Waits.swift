@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How many have waited, and how long in all.
+/// The number of waits and their total duration.
 public struct Waits: Hashable, Sendable {
     public private(set) var count: Int64
     public private(set) var nanoseconds: Int64
@@ -14,14 +14,14 @@ public struct Waits: Hashable, Sendable {
         nanoseconds &+= max(0, duration)
     }
 
-    /// Of one; nil of none.
+    /// The mean wait in nanoseconds; nil if there were no waits.
     var mean: Int64? { count > 0 ? nanoseconds / count : nil }
 
     public static func + (left: Waits, right: Waits) -> Waits {
         Waits(count: left.count + right.count, nanoseconds: left.nanoseconds &+ right.nanoseconds)
     }
 
-    /// What has come since: of counters that only rise.
+    /// The difference between two readings of monotonic counters.
     public static func - (later: Waits, earlier: Waits) -> Waits {
         Waits(count: later.count - earlier.count, nanoseconds: later.nanoseconds &- earlier.nanoseconds)
     }
