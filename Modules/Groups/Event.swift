@@ -2,19 +2,19 @@
 
 public import Primitives
 
-/// What happened.
+/// An input to `GroupCoordinator.step`.
 public enum Event: Equatable, Sendable {
     /// Every record of the partition has been replayed; from here on the coordinator serves.
     case loaded
-    /// This node leads the partition no more: everything pending fails and all state goes.
+    /// This node no longer leads the partition. Every pending request fails and all state is dropped.
     case resigned
-    /// A client asked.
+    /// A client sent a request.
     case requested(RequestToken, GroupRequest)
     /// The records of the ticket are durable. Successes come in the order of their tickets.
     case appended(AppendTicket)
-    /// The records of the ticket are not acknowledged.
+    /// The append of this ticket was not acknowledged.
     case appendFailed(AppendTicket, AppendFailure)
-    /// The marker of a producer's transaction is in the partition, and committed as its records are.
+    /// The marker that ends a producer's transaction is in the partition and below the high watermark.
     case transactionEnded(ProducerID, committed: Bool)
     /// The topics do not exist any more.
     case topicsDeleted([String])

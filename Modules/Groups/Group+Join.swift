@@ -8,7 +8,7 @@ extension Group {
         let memberID = request.member.memberID
         guard state != .dead else { return context.refuseJoin(token, .coordinatorNotAvailable) }
         guard accepts(memberID, context.limits) else {
-            // The member that comes too late when the group shrinks is out; whoever waits for it need not any more.
+            // The group is full: drop the member, so that the rebalance does not wait for it.
             remove(memberID, telling: .groupIsFull(capacity: context.limits.memberCountMax), &context)
             forgetPending(memberID, &context)
             context.refuseJoin(token, .groupIsFull(capacity: context.limits.memberCountMax))
@@ -20,7 +20,7 @@ extension Group {
         if memberID == .unknown {
             joinWithoutID(request, for: token, &context)
         } else if pendingMembers.contains(memberID) {
-            // Ids are only given out for dynamic members.
+            // Only dynamic members are given pending ids.
             guard request.member.instanceID == nil else { return context.refuseJoin(token, .unknownMember) }
             add(request, as: memberID, for: token, &context)
         } else {
@@ -33,10 +33,10 @@ extension Group {
         }
     }
 
-    /// Bounds the group at `memberCountMax`.
+    /// Whether the member fits within `memberCountMax`.
     ///
-    /// While a rebalance is being prepared the members waiting count, not all: the size may be above a limit that was
-    /// lowered, and then the last ones to come back are those that go.
+    /// While a rebalance is being prepared, only the members that have rejoined count. If the limit was lowered below
+    /// the group's size, the members that rejoin last are the ones dropped.
     private func accepts(_ memberID: MemberID, _ limits: GroupLimits) -> Bool {
         switch state {
         case .empty, .dead: true
@@ -83,8 +83,8 @@ extension Group {
         member.isNew = true
         member.awaitingJoin = token
         insert(member)
-        // A new member has no id to send heartbeats with, and a parked request hides a lost connection: it gets as long
-        // as Kafka gives it, and is expected to try again.
+        // A new member has no id to send heartbeats with, and a parked request hides a lost connection. So it gets the
+        // same fixed timeout as in Kafka, and is expected to retry.
         restartSession(of: memberID, inMilliseconds: context.limits.newMemberJoinTimeoutMilliseconds, &context)
         rebalanceOrCompleteJoin(&context)
     }
@@ -99,7 +99,7 @@ extension Group {
         case .completingRebalance where hasChanged:
             break
         case .stable where hasChanged || leader == memberID:
-            // The leader joins again when what it assigns has changed although no member did, a topic for example.
+            // The leader rejoins to reassign when something other than the members has changed, such as a topic.
             break
         case .completingRebalance:
             // The answer to its first join was lost.
@@ -126,7 +126,7 @@ extension Group {
 
     // MARK: Static members
 
-    /// A static member came back without its id: it goes on under a new one, and who uses the old one is fenced.
+    /// Gives a new member id to a static member that rejoined without one. A client that uses the old id is fenced.
     private mutating func replaceStatic(
         _ formerID: MemberID, with newID: MemberID, _ instance: GroupInstanceID, _ request: JoinRequest,
         for token: RequestToken, _ context: inout StepContext
@@ -151,7 +151,7 @@ extension Group {
         case .stable:
             rebalanceOrCompleteJoin(&context)
         case .completingRebalance:
-            // The leader may have the old id in its hands: what it assigns would reach nobody.
+            // The leader may be assigning to the old id, and the member would never receive that assignment.
             prepareRebalance(&context)
         case .preparingRebalance:
             completeJoinIfEveryoneIsHere(&context)
@@ -178,7 +178,7 @@ extension Group {
         return assigned
     }
 
-    /// The new id of a static member is durable, or will not be.
+    /// Completes a static member's replacement once the append of its new id has succeeded or failed.
     mutating func settle(_ replacement: StaticReplacement, _ failure: AppendFailure?, _ context: inout StepContext) {
         // A rebalance that began meanwhile answers the member and writes the group itself.
         guard state == .stable, members[replacement.currentID]?.awaitingJoin == replacement.token else { return }
@@ -192,7 +192,7 @@ extension Group {
                 as: memberID, leader: leader, skipAssignment: leads, members: leads ? joinedMembers : [])
             answerJoin(memberID, .success(answer), &context)
         } else {
-            // An older client would assign anew if it were called leader: it is told the id it had before.
+            // An older client would reassign if told that it leads, so the response names the leader's previous id.
             answerJoin(memberID, .success(joined(as: memberID, leader: replacement.leaderBefore)), &context)
         }
         restartSession(of: members.contains(memberID) ? memberID : replacement.former.id, &context)

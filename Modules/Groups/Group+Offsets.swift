@@ -3,9 +3,9 @@
 internal import Primitives
 
 extension Group {
-    /// Writes what a group has consumed, if the member may speak for the current generation.
+    /// Commits offsets, if the member is allowed to commit for the current generation.
     ///
-    /// - Parameter producer: Whose transaction the commit is part of.
+    /// - Parameter producer: The producer whose transaction includes the commit, if any.
     mutating func commit(
         _ request: OffsetCommitRequest, in producer: (id: ProducerID, epoch: ProducerEpoch)? = nil,
         for token: RequestToken, _ context: inout StepContext
@@ -42,16 +42,16 @@ extension Group {
 
     private func validateCommit(_ request: OffsetCommitRequest, isTransactional: Bool) throws(GroupRefusal) {
         guard state != .dead else { throw .coordinatorNotAvailable }
-        // Someone who does not use membership, an administrator for example: fine while nobody else owns the group.
+        // A client that is not a member, such as an admin tool, may commit while the group is empty.
         if request.generation < .zero, state == .empty { return }
         let isMember =
             request.generation >= .zero || request.member.memberID != .unknown || request.member.instanceID != nil
-        // Before KIP-447 a transaction said nothing of membership.
+        // Before KIP-447, a transactional commit carried no member or generation.
         if isTransactional, !isMember { return }
         guard isMember else { throw .unknownMember }
         try validate(request.member)
         guard request.generation == generation else { throw .illegalGeneration(current: generation) }
-        // The member has seen the new generation and not yet its assignment: it cannot have consumed anything in it.
+        // The member knows the new generation but not its assignment yet, so it cannot have consumed anything in it.
         guard state != .completingRebalance || isTransactional else { throw .rebalanceInProgress }
     }
 
@@ -107,7 +107,7 @@ extension Group {
         case .dead: throw .groupNotFound
         case .empty: break
         case .preparingRebalance, .completingRebalance, .stable:
-            // Only for consumers does the coordinator know what the members read.
+            // The coordinator knows the members' subscriptions only for the consumer protocol.
             guard usesConsumerProtocol else { throw .groupIsNotEmpty }
         }
     }
@@ -118,7 +118,7 @@ extension Group {
         context.append(records, then: continuation)
     }
 
-    /// Records of this group are on their way to the log.
+    /// Records that these records of the group are being appended.
     mutating func noteSent(_ records: [GroupRecord], in producer: ProducerID? = nil) {
         mayBeInLog = true
         for record in records {
@@ -133,7 +133,7 @@ extension Group {
 
     // MARK: Expiry
 
-    /// Offsets past their retention at `wall`, sorted, and whether none is left after them (KIP-211).
+    /// The offsets whose retention has passed at `wall`, sorted, and whether the group has no others (KIP-211).
     func expiredOffsets(at wall: Timestamp, _ limits: GroupLimits) -> (expired: [TopicPartition], none: Bool) {
         guard !offsets.isEmpty else { return ([], pendingOffsets.isEmpty) }
         guard let start = retentionStart else { return ([], false) }
@@ -153,13 +153,13 @@ extension Group {
         return (expired, leavesNone)
     }
 
-    /// From when the retention of an offset counts; nil while none may expire.
+    /// Gives the time from which an offset's retention counts; nil while no offset of the group may expire.
     private var retentionStart: ((CommittedOffset) -> Timestamp)? {
         guard protocolType != nil else { return { $0.committedAt } }
         switch state {
         case .empty:
             let emptySince = stateChangedAt
-            // Whoever has no membership may commit to an empty group, too.
+            // A client that is not a member may commit after the group became empty.
             return { emptySince == .none ? $0.committedAt : max(emptySince, $0.committedAt) }
         case .stable where usesConsumerProtocol && subscribedTopics != nil:
             return { $0.committedAt }

@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension Group {
-    /// Something about the members changed: begin a rebalance, or see whether the running one can end.
+    /// After a change of membership, starts a rebalance or checks whether the current join phase can end.
     mutating func rebalanceOrCompleteJoin(_ context: inout StepContext) {
         switch state {
         case .empty, .stable, .completingRebalance: prepareRebalance(&context)
@@ -31,25 +31,25 @@ extension Group {
         }
     }
 
-    /// Ends the joining when everyone is here; an initial rebalance waits for its delay all the same.
+    /// Ends the join phase if all members have joined. An initial rebalance still waits for its delay.
     mutating func completeJoinIfEveryoneIsHere(_ context: inout StepContext) {
         guard state == .preparingRebalance, !isInitialRebalance, hasAllMembersJoined else { return }
         completeJoin(&context)
     }
 
-    /// The rebalance timer has run down.
+    /// Handles the expiry of the rebalance timer.
     mutating func rebalanceTimeCame(_ context: inout StepContext) {
         rebalanceTimer = nil
         guard state == .preparingRebalance else { return }
         guard let waited = initialDelay, newMemberAdded, waited.remaining > 0 else { return completeJoin(&context) }
-        // Someone came during the delay: wait once more, together never longer than the rebalance timeout.
+        // A member joined during the delay: wait again, but in total no longer than the rebalance timeout.
         newMemberAdded = false
         let delay = min(Int64(context.limits.initialRebalanceDelayMilliseconds), waited.remaining)
         initialDelay = InitialDelay(delay: delay, remaining: max(0, waited.remaining - waited.delay))
         startRebalanceTimer(inMilliseconds: delay, &context)
     }
 
-    /// Ends the joining: who has not come back is out, static members excepted, and a generation begins.
+    /// Ends the join phase: removes the dynamic members that have not rejoined and starts a new generation.
     mutating func completeJoin(_ context: inout StepContext) {
         context.timers.cancel(&rebalanceTimer)
         initialDelay = nil
@@ -59,7 +59,7 @@ extension Group {
         }
         if members.isEmpty { return becomeEmpty(&context) }
         guard electJoinedLeader() else {
-            // Only static members that are away: wait until they are back or their sessions end.
+            // Only absent static members are left. Wait until they rejoin or their sessions expire.
             return startRebalanceTimer(inMilliseconds: rebalanceTimeoutMilliseconds, &context)
         }
         generation = generation.next
@@ -83,7 +83,7 @@ extension Group {
         owingSyncCount = members.count
     }
 
-    /// The last member is gone. The generation counts on, so that a member of the old one cannot commit.
+    /// Called when the last member is gone. The generation still advances, so that a former member cannot commit.
     private mutating func becomeEmpty(_ context: inout StepContext) {
         generation = generation.next
         isInitialRebalance = false
@@ -92,11 +92,11 @@ extension Group {
         enter(.empty, at: context.wall)
         subscribedTopics = currentSubscribedTopics()
         mayBeInLog = true
-        // If the log refuses, the former generation comes back after a failover and times out: nobody is harmed.
+        // A failed append is harmless: after a failover the old generation reappears and its members time out.
         context.append([metadataRecord(assignments: [:])], then: .nothing)
     }
 
-    /// Keeps the leader if it is waiting, else takes the first that is.
+    /// Keeps the leader if it has rejoined, or else elects the first member that has. Returns false if none has.
     private mutating func electJoinedLeader() -> Bool {
         if let leader, members[leader]?.awaitingJoin != nil { return true }
         guard let successor = members.first(where: { $0.awaitingJoin != nil }) else { return false }
@@ -106,7 +106,7 @@ extension Group {
 
     // MARK: Silence
 
-    /// A session, or the time to come back with a given id, has run down.
+    /// Handles the expiry of a member's session, or of a pending member id that was never used.
     mutating func sessionExpired(_ memberID: MemberID, _ context: inout StepContext) {
         if pendingMembers.remove(memberID) != nil {
             // Unlike a join, this may end an initial rebalance early, as in Kafka.
@@ -120,7 +120,7 @@ extension Group {
         membersLeft(&context)
     }
 
-    /// After members have gone: the others form a new generation.
+    /// Starts or advances a rebalance after members have left.
     mutating func membersLeft(_ context: inout StepContext) {
         switch state {
         case .stable, .completingRebalance: prepareRebalance(&context)
@@ -129,7 +129,7 @@ extension Group {
         }
     }
 
-    /// Members that took their place in the generation and never asked for their assignment are out.
+    /// Removes the members that joined the generation but did not send SyncGroup in time.
     mutating func syncTimeCame(_ context: inout StepContext) {
         syncTimer = nil
         guard owingSyncCount > 0, state == .completingRebalance || state == .stable else { return }
@@ -159,7 +159,7 @@ extension Group {
         context.timers.set(&self[keyPath: timer], to: context.deadline(inMilliseconds: delay), for: deadline)
     }
 
-    /// Lets go of everything that waits: the group is being forgotten.
+    /// Refuses all parked requests and cancels all timers, because the group is being dropped.
     mutating func dismiss(telling refusal: GroupRefusal, _ context: inout StepContext) {
         for memberID in members.keys { remove(memberID, telling: refusal, &context) }
         for memberID in pendingMembers.keys { forgetPending(memberID, &context) }

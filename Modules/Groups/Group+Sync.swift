@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension Group {
-    /// A member asks for its assignment; the leader brings everyone's.
+    /// Handles SyncGroup: a member asks for its assignment, and the leader supplies the assignments of all members.
     mutating func sync(_ request: SyncRequest, for token: RequestToken, _ context: inout StepContext) {
         let memberID = request.member.memberID
         do throws(GroupRefusal) {
@@ -56,7 +56,7 @@ extension Group {
         if owingSyncCount == 0 { context.timers.cancel(&syncTimer) }
     }
 
-    /// Writes the leader's assignments; who is left out is assigned nothing, strangers are dropped.
+    /// Appends the leader's assignments. Omitted members get an empty one; those for unknown members are dropped.
     private mutating func store(_ assignments: [SyncRequest.Assignment], _ context: inout StepContext) {
         guard storingGeneration != generation else { return }
         storingGeneration = generation
@@ -68,7 +68,7 @@ extension Group {
         context.append([metadataRecord(assignments: assigned)], then: .assignments(id, generation, assigned))
     }
 
-    /// The assignments of `generation` are durable, or will not be.
+    /// Completes the rebalance of `generation` once the append of its assignments has succeeded or failed.
     mutating func settle(
         _ assigned: [MemberID: SharedBytes], of generation: GenerationID, _ failure: AppendFailure?,
         _ context: inout StepContext
@@ -85,7 +85,7 @@ extension Group {
         }
     }
 
-    /// Sets every member's assignment and answers those that wait for it; their sessions run again.
+    /// Sets every member's assignment, answers the parked SyncGroup requests and restarts those members' sessions.
     mutating func giveOutAssignments(
         _ assigned: [MemberID: SharedBytes], refusing refusal: GroupRefusal?, _ context: inout StepContext
     ) {
@@ -136,7 +136,7 @@ extension Group {
 
     private mutating func leave(_ identity: MemberIdentity, _ context: inout StepContext) -> GroupRefusal? {
         if identity.memberID == .unknown {
-            // An administrator removes a static member whose id nobody knows.
+            // An administrator may remove a static member by its instance id alone.
             guard let instance = identity.instanceID, let memberID = staticMembers[instance] else {
                 return .unknownMember
             }

@@ -4,9 +4,9 @@ internal import Primitives
 
 /// A classic group: its members, the generation they agree on, and its committed offsets.
 ///
-/// States and their changes (an arrow to `dead` leads from `empty` only, and back when the log refuses the tombstone):
-///
-///     empty → preparingRebalance ⇄ completingRebalance → stable → preparingRebalance;  preparingRebalance → empty
+/// The usual sequence of states is `empty` → `preparingRebalance` → `completingRebalance` → `stable`. Both
+/// `completingRebalance` and `stable` can return to `preparingRebalance`, which leads to `empty` if no member is left.
+/// Only an `empty` group becomes `dead`, and it becomes `empty` again if its tombstone cannot be appended.
 struct Group: Sendable {
     let id: GroupID
     private(set) var state = GroupState.empty
@@ -19,7 +19,7 @@ struct Group: Sendable {
 
     var members = OrderedTable<MemberID, Member>()
     var staticMembers: [GroupInstanceID: MemberID] = [:]
-    /// Ids given out that have not come back (KIP-394), each with its timer.
+    /// Member ids that were handed out but not yet used to join (KIP-394), each with its timer.
     var pendingMembers = OrderedTable<MemberID, PendingMember>()
     /// How many members support each protocol.
     var supporters: [String: Int] = [:]
@@ -62,7 +62,7 @@ struct Group: Sendable {
 
     var hasAllMembersJoined: Bool { members.count == awaitingJoinCount && pendingMembers.isEmpty }
 
-    /// Nothing durable and nobody here: the group may be forgotten without a trace.
+    /// Whether the group has no members and nothing in the log, so that it can be dropped without a tombstone.
     var isForgettable: Bool {
         state == .empty && !mayBeInLog && pendingMembers.isEmpty && offsets.isEmpty && pendingOffsets.isEmpty
     }
@@ -81,7 +81,7 @@ struct Group: Sendable {
         if next != .dead { stateChangedAt = wall }
     }
 
-    /// Becomes what the log says, keeping offsets.
+    /// Replaces the membership with that of a replayed record. Offsets are kept.
     mutating func load(_ metadata: GroupMetadata) {
         state = metadata.members.isEmpty ? .empty : .stable
         stateChangedAt = metadata.stateChangedAt
@@ -109,7 +109,7 @@ struct Group: Sendable {
             && protocols.contains { supporters[$0.name, default: 0] == members.count }
     }
 
-    /// Puts a member into the tables; the first one leads.
+    /// Adds a member. The first member becomes the leader.
     mutating func insert(_ member: Member) {
         if let instance = member.instanceID { staticMembers[instance] = member.id }
         if leader == nil { leader = member.id }
@@ -118,7 +118,7 @@ struct Group: Sendable {
         members.insert(member, for: member.id)
     }
 
-    /// Takes a member out of the tables and tells whoever still waits in its name.
+    /// Removes a member and answers its parked requests with `refusal`.
     mutating func remove(_ id: MemberID, telling refusal: GroupRefusal, _ context: inout StepContext) {
         guard var member = members.remove(id) else { return }
         count(member.protocols, by: -1)
@@ -141,7 +141,7 @@ struct Group: Sendable {
         metadataByteCount += step * protocols.metadataByteCount
     }
 
-    /// Takes over what a member sends when it joins again, and parks its request.
+    /// Updates a rejoining member's protocols and timeouts, and parks its request.
     mutating func update(
         _ id: MemberID, from request: JoinRequest, for token: RequestToken, _ context: inout StepContext
     ) {
@@ -168,7 +168,7 @@ struct Group: Sendable {
         context.reply(token, .join(result))
     }
 
-    /// Whether the request may speak for the member.
+    /// Checks that the member exists and, if it is static, that it has not been fenced.
     func validate(_ member: MemberIdentity) throws(GroupRefusal) {
         if let instance = member.instanceID {
             guard let holder = staticMembers[instance] else { throw .unknownMember }
@@ -188,8 +188,8 @@ struct Group: Sendable {
         members[id]?.sessionTimer = timer
     }
 
-    /// Milliseconds the slowest member may take to join again, at least 1: a timer that is due when it is set would never let
-    /// time go on.
+    /// The longest rebalance timeout of any member. It is at least 1, because a timer that is due as soon as it is set
+    /// would fire in an endless loop.
     var rebalanceTimeoutMilliseconds: Int64 {
         var longest: Int32 = 1
         members.forEach { _, member in
@@ -201,7 +201,7 @@ struct Group: Sendable {
 
     // MARK: Protocols
 
-    /// The common protocol with the most votes; of equals the one the longest-standing member put first.
+    /// The common protocol with the most votes. A tie goes to the choice of the member that joined first.
     func selectProtocol() -> String {
         let candidates = Set(supporters.filter { $0.value == members.count }.keys)
         var votes: [String: Int] = [:]

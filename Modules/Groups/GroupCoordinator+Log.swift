@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension GroupCoordinator {
-    /// The log has answered an append; after resigning, late answers mean nothing.
+    /// Handles the result of an append. Results that arrive after `.resigned` are ignored.
     mutating func settle(_ ticket: AppendTicket, _ failure: AppendFailure?) {
         precondition(context.wasIssued(ticket), "append \(ticket) was never asked for")
         guard let pending = context.appends.remove(ticket) else { return }
@@ -36,13 +36,13 @@ extension GroupCoordinator {
             if isDurable {
                 forgetMembership(of: id)
             } else {
-                // Empty again, and since when it was before.
+                // The group becomes empty again and keeps its earlier timestamp.
                 groups[id]?.enter(.empty, at: group.stateChangedAt)
             }
         }
     }
 
-    /// The offsets that a producer's transaction wanted to commit count from now on, or are forgotten.
+    /// Applies the pending offsets of a producer's transaction if it committed, or else discards them.
     mutating func endTransaction(of producer: ProducerID, committed: Bool) {
         for id in groupsOfProducer.removeValue(forKey: producer) ?? [] {
             for (partition, offset, order) in groups[id]?.pendingOffsets.take(of: producer) ?? [] where committed {
@@ -53,13 +53,13 @@ extension GroupCoordinator {
         }
     }
 
-    /// Remembers which groups a producer's marker concerns.
+    /// Remembers that the producer's next transaction marker affects `group`.
     mutating func noteTransaction(of producer: ProducerID, in group: GroupID) {
         if groupsOfProducer[producer, default: []].contains(group) { return }
         groupsOfProducer[producer, default: []].append(group)
     }
 
-    /// Tells those who wait for an append how it went.
+    /// Answers the requests that wait for an append.
     mutating func answer(_ continuation: Continuation, _ failure: AppendFailure?) {
         switch continuation {
         case .nothing:

@@ -124,7 +124,7 @@ extension GroupCoordinator {
 
     // MARK: Administration
 
-    /// A group as DescribeGroups tells of it; `.groupNotFound` where there is none.
+    /// Describes a group for DescribeGroups. An unknown group gets `.groupNotFound`.
     public func description(of id: GroupID) -> GroupDescription {
         guard let group = groups[id] else {
             return GroupDescription(
@@ -171,10 +171,10 @@ extension GroupCoordinator {
         context.append(records, then: .deleteGroupsReply(token, results))
     }
 
-    /// Makes an empty group dead and returns the tombstones that end it.
+    /// Marks an empty group as dead and returns the tombstones that delete it.
     private mutating func bury(_ id: GroupID) throws(GroupRefusal) -> [GroupRecord] {
         guard let group = groups[id], group.state != .dead else { throw .groupNotFound }
-        // An open transaction would bring offsets of it back.
+        // An open transaction would bring the group's offsets back when it commits.
         guard group.state == .empty, group.pendingOffsets.isEmpty else { throw .groupIsNotEmpty }
         guard group.mayBeInLog else {
             forgetMembership(of: id)
@@ -192,7 +192,7 @@ extension GroupCoordinator {
 }
 
 extension GroupLimits {
-    /// What can be said no to without looking at the group.
+    /// The checks of a join that do not depend on the group's state.
     func check(_ request: JoinRequest) throws(GroupRefusal) {
         guard request.group.byteCount > 0 else { throw .invalidGroupID }
         guard
@@ -216,7 +216,7 @@ extension GroupLimits {
         guard request.group.byteCount <= textByteCountMax,
             request.partitions.allSatisfy({ $0.partition.topic.utf8.count <= textByteCountMax })
         else { throw .textTooLong }
-        // Each record names the group anew.
+        // Every record repeats the group id.
         let byteCount = request.partitions.reduce(0) { sum, partition in
             let metadata = min(partition.metadata?.utf8.count ?? 0, 3 * offsetMetadataLengthMax)
             return sum + request.group.byteCount + partition.partition.topic.utf8.count + metadata + 80
@@ -234,10 +234,10 @@ extension String {
 }
 
 extension GroupRequest {
-    /// What a coordinator says that does not know its groups yet.
+    /// The reply of a coordinator that is still loading.
     ///
-    /// A member is told that all is well, as Kafka does: some clients take any error for the end of their membership. One that
-    /// waits for its assignment asks for it anew.
+    /// A heartbeat succeeds, as in Kafka, because some clients treat any error as the end of their membership. A
+    /// SyncGroup is told to rejoin.
     public var postponed: GroupReply {
         switch self {
         case .heartbeat: .heartbeat(nil)
@@ -246,7 +246,7 @@ extension GroupRequest {
         }
     }
 
-    /// The same no for everything the request asks.
+    /// The reply that refuses every part of the request with `refusal`.
     public func refused(_ refusal: GroupRefusal) -> GroupReply {
         switch self {
         case .join: .join(.failure(refusal))

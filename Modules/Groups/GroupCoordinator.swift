@@ -5,9 +5,9 @@ public import Primitives
 /// Coordinates the consumer groups of one partition of `__consumer_offsets`: the classic group protocol and committed
 /// offsets, as Kafka 4 keeps them.
 ///
-/// A pure core: events go in, effects come out. Its life: `replay` every record of the partition, `.loaded`, requests,
-/// `.resigned`. What a reply promises is in the log before the reply is given; an offset is shown once the log has
-/// acknowledged it.
+/// It does no I/O: events go in and effects come out. The driver calls `replay` for every record of the partition, then
+/// sends `.loaded`, requests, and finally `.resigned`. A reply is given only after its records are in the log, and an
+/// offset becomes visible once the log has acknowledged it.
 /// - SeeAlso: docs/decisions/0006-groups.md; KIP-62, KIP-134, KIP-211, KIP-345, KIP-394, KIP-814
 public struct GroupCoordinator: Sendable {
     enum Phase: Sendable {
@@ -19,13 +19,13 @@ public struct GroupCoordinator: Sendable {
     private(set) var phase = Phase.loading
     var groups = OrderedTable<GroupID, Group>()
     var context: StepContext
-    /// Groups that offsets of a producer's open transaction are for.
+    /// For each producer, the groups that have pending offsets in its open transaction.
     var groupsOfProducer: [ProducerID: [GroupID]] = [:]
     private var retentionTimer: TimerHandle?
     private var topicsDeletedWhileLoading: [String] = []
 
-    /// - Parameter entropy: Names members. Seed it from the system's randomness: whoever guesses a member id can act
-    ///   for the member.
+    /// - Parameter entropy: The source of member ids. Seed it from the system's randomness, because a client that
+    ///   guesses a member id can act as that member.
     public init(limits: GroupLimits, entropy: Entropy) {
         context = StepContext(limits: limits, entropy: entropy)
     }
@@ -38,12 +38,12 @@ public struct GroupCoordinator: Sendable {
     /// Groups held, those that only store offsets included.
     public var groupCount: Int { groups.count }
 
-    /// Takes one event and says what follows.
+    /// Handles one event.
     ///
     /// - Parameters:
-    ///   - now: never earlier than before.
-    ///   - wall: goes into records and decides what has expired.
-    ///   - effects: what to do is appended, in the order to do it.
+    ///   - now: Monotonic time, never earlier than in the previous call.
+    ///   - wall: Wall-clock time, which is stored in records and decides what has expired.
+    ///   - effects: The resulting effects are appended here, in the order in which they must be carried out.
     public mutating func step(_ event: Event, at now: Instant, wall: Timestamp, into effects: inout [Effect]) {
         context.now = now
         context.wall = wall
@@ -72,10 +72,10 @@ public struct GroupCoordinator: Sendable {
 
     // MARK: Loading and resigning
 
-    /// Takes over one record of the log, in the order of the log; a later one of the same key counts.
+    /// Replays one record. Records must come in log order; the last one of a key wins.
     ///
-    /// - Parameter producer: Whose transaction the record is part of, when it is one.
-    /// - Precondition: before `.loaded`.
+    /// - Parameter producer: The producer whose transaction includes the record, if any.
+    /// - Precondition: `.loaded` has not been sent.
     public mutating func replay(_ record: GroupRecord, in producer: ProducerID? = nil) {
         precondition(phase == .loading, "a record is replayed while \(phase)")
         let id = record.group
@@ -97,9 +97,9 @@ public struct GroupCoordinator: Sendable {
         }
     }
 
-    /// Takes over a marker of the log, between the records around it.
+    /// Replays a transaction marker, in log order with the records.
     ///
-    /// - Precondition: before `.loaded`.
+    /// - Precondition: `.loaded` has not been sent.
     public mutating func replayEnd(of producer: ProducerID, committed: Bool) {
         precondition(phase == .loading, "a marker is replayed while \(phase)")
         endTransaction(of: producer, committed: committed)
@@ -111,7 +111,7 @@ public struct GroupCoordinator: Sendable {
         for id in groups.keys {
             guard let members = groups[id]?.members.keys, !members.isEmpty else { continue }
             for member in members { groups[id]?.restartSession(of: member, &context) }
-            // The bound was lowered: whoever joins first stays.
+            // The size limit was lowered. The members that rejoin first stay.
             if members.count > context.limits.memberCountMax { groups[id]?.prepareRebalance(&context) }
         }
         startRetentionTimer()
@@ -134,7 +134,7 @@ public struct GroupCoordinator: Sendable {
             default: break
             }
         }
-        // Whoever waits for an append about members is parked in its group.
+        // Requests that wait for an append about membership are parked in their group and are answered here.
         for id in groups.keys {
             groups[id]?.dismiss(telling: .notCoordinator, &context)
             groups.remove(id)
@@ -143,7 +143,7 @@ public struct GroupCoordinator: Sendable {
         phase = .resigned
     }
 
-    /// The group has no membership in the log any more; offsets that are still there stay readable.
+    /// Drops a group's membership once the log no longer has it. Remaining offsets stay readable.
     mutating func forgetMembership(of id: GroupID) {
         guard var group = groups.remove(id) else { return }
         group.dismiss(telling: .unknownMember, &context)
@@ -177,7 +177,7 @@ public struct GroupCoordinator: Sendable {
         }
     }
 
-    /// A group that nobody is in and that the log never heard of goes without a trace.
+    /// Drops a group that has no members and nothing in the log.
     mutating func forgetIfNothingIsLeft(of id: GroupID) {
         guard groups[id]?.isForgettable == true else { return }
         groups.remove(id)
@@ -185,9 +185,10 @@ public struct GroupCoordinator: Sendable {
 
     // MARK: Queries
 
-    /// Committed offsets of a group that the log has acknowledged, sorted by topic and partition; nil for no such group.
+    /// The committed offsets of a group that the log has acknowledged, sorted by topic and partition;
+    /// nil for an unknown group.
     ///
-    /// With the log end offsets and timestamps of the partitions the driver makes exact lag of them.
+    /// The driver computes exact lag from them and the partitions' end offsets and timestamps.
     public func committedOffsets(of group: GroupID) -> [(TopicPartition, CommittedOffset)]? {
         groups[group]?.offsets.committed
     }
@@ -214,7 +215,7 @@ public struct GroupCoordinator: Sendable {
 }
 
 extension GroupCoordinator {
-    /// Timers running and timers that members, groups and the coordinator hold: equal, unless one leaks.
+    /// The number of running timers, and of timers held by members, groups and the coordinator. They differ on a leak.
     package var timerCounts: (running: Int, owned: Int) {
         var owned = retentionTimer == nil ? 0 : 1
         groups.forEach { _, group in
@@ -225,7 +226,7 @@ extension GroupCoordinator {
         return (context.timers.count, owned)
     }
 
-    /// Traps where the counts that groups keep do not fit what they count.
+    /// Traps if a group's cached counts disagree with its members.
     package func checkInvariants() {
         groups.forEach { id, group in
             var awaiting = 0

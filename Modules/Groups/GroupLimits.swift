@@ -8,7 +8,7 @@ public struct GroupLimits: Sendable {
     public var sessionTimeoutMillisecondsMin: Int32 = 6_000
     /// `group.max.session.timeout.ms`
     public var sessionTimeoutMillisecondsMax: Int32 = 1_800_000
-    /// `group.initial.rebalance.delay.ms`: how long the first member of an empty group waits for company.
+    /// `group.initial.rebalance.delay.ms`: how long the first member of an empty group waits for more members.
     public var initialRebalanceDelayMilliseconds: Int32 = 3_000
     /// `group.max.size`. Kafka has no bound; ours keeps one group within what one record may carry.
     public var memberCountMax: Int = 10_000
@@ -29,7 +29,7 @@ public struct GroupLimits: Sendable {
     public var memberMetadataByteCountMax: ByteCount = .mebibytes(1)
     /// Metadata of all members of one group; also the assignments one leader may send.
     public var groupMetadataByteCountMax: ByteCount = .mebibytes(64)
-    /// Records of one commit, which are one batch: replicas get it in one message.
+    /// The records of one commit. They form one batch, which replicas must receive in one message.
     public var commitByteCountMax: ByteCount = .mebibytes(12)
     /// Protocols one member may offer.
     public var protocolCountMax: Int = 64

@@ -5,12 +5,12 @@ internal import Primitives
 /// Committed offsets of one group, by topic and partition.
 struct GroupOffsets: Sendable {
     private struct Entry: Sendable {
-        /// What readers see: the log has acknowledged it.
+        /// The offset that the log has acknowledged, which is the one that readers see.
         var durable: CommittedOffset?
-        /// Of the record of `durable` in the log.
+        /// The relative position in the log of the record that set `durable`.
         var order: Int64 = 0
-        /// Records of this partition that the log has not answered. They may turn out durable, so a tombstone must cover
-        /// them too.
+        /// The number of unacknowledged records for this partition. They may become durable, so a
+        /// tombstone must cover them too.
         var inFlightCount = 0
     }
 
@@ -22,7 +22,7 @@ struct GroupOffsets: Sendable {
 
     var topicNames: some Sequence<String> { topics.keys }
 
-    /// Where the record that readers see stands in the log; nil where they see none.
+    /// The relative position in the log of the visible offset's record; nil if no offset is visible.
     func order(of partition: TopicPartition) -> Int64? {
         topics[partition.topic]?[partition.partition].flatMap { $0.durable == nil ? nil : $0.order }
     }
@@ -38,7 +38,7 @@ struct GroupOffsets: Sendable {
         return entries.keys.sorted().map { TopicPartition(topic: topic, partition: $0) }
     }
 
-    /// What readers see, sorted.
+    /// The acknowledged offsets, sorted by topic and partition.
     var committed: [(TopicPartition, CommittedOffset)] {
         partitions.compactMap { partition in self[partition].map { (partition, $0) } }
     }
@@ -51,7 +51,7 @@ struct GroupOffsets: Sendable {
         topics[partition.topic, default: [:]][partition.partition, default: Entry()].inFlightCount += 1
     }
 
-    /// The log has answered a record: `committed` is nil for a tombstone.
+    /// Applies the result of appending a record. `committed` is nil for a tombstone.
     mutating func settle(
         _ partition: TopicPartition, _ committed: CommittedOffset?, order: Int64, isDurable: Bool
     ) {
@@ -62,12 +62,12 @@ struct GroupOffsets: Sendable {
         put(entry, for: partition)
     }
 
-    /// A record read back from the log.
+    /// Applies a record that was read back from the log.
     mutating func replay(_ partition: TopicPartition, _ committed: CommittedOffset?, order: Int64) {
         put(Entry(durable: committed, order: order), for: partition)
     }
 
-    /// An offset whose transaction was committed: it counts unless a later record has been acknowledged meanwhile.
+    /// Applies an offset of a committed transaction, unless a later record has been acknowledged in the meantime.
     mutating func materialize(_ partition: TopicPartition, _ committed: CommittedOffset, order: Int64) {
         var entry = topics[partition.topic]?[partition.partition] ?? Entry()
         guard entry.durable == nil || entry.order < order else { return }

@@ -5,12 +5,12 @@ public import Primitives
 /// One record of `__consumer_offsets`, as far as this version understands it.
 public enum DecodedGroupRecord: Equatable, Sendable {
     case record(GroupRecord)
-    /// A kind of a later version (KIP-848 and share groups use 3 to 16): stays in the log, is not replayed.
+    /// A record type that is not supported (KIP-848 and share groups use 3 to 16). It stays in the log but is skipped.
     case unknown(keyVersion: Int16)
 }
 
 extension GroupRecord {
-    /// Versions of Kafka's schemas. Keys: 0 and 1 are the same bytes, offsets; 2 is a group.
+    /// Versions of Kafka's schemas. Key versions 0 and 1 are offset keys with the same layout; 2 is a group key.
     private enum Version {
         static let offsetKey: Int16 = 1
         static let groupKey: Int16 = 2
@@ -50,7 +50,7 @@ extension GroupRecord {
     /// Reads one record of the log.
     ///
     /// - Parameter value: nil for a tombstone.
-    /// - Throws: `.invalidValue` for an unknown version of a known value, and what truncated or garbled bytes deserve.
+    /// - Throws: `DecodeError` for truncated or corrupt bytes, and `.invalidValue` for an unknown value version.
     public static func decode(key: SharedBytes, value: SharedBytes?) throws(DecodeError) -> DecodedGroupRecord {
         var reader = ByteReader(key)
         let version = try reader.readInt16()

@@ -30,10 +30,10 @@ public struct CommittedOffset: Equatable, Sendable {
     public var offset: Offset
     /// Leader epoch of the last record consumed (KIP-320), `.none` where the client sent none.
     public var leaderEpoch: LeaderEpoch
-    /// The client's own remark; empty for none.
+    /// The metadata string that the client committed with the offset; empty if none.
     public var metadata: String
     public var committedAt: Timestamp
-    /// When the position expires by the client's wish (OffsetCommit 2 to 4), `.none` for the broker's retention.
+    /// The expiry time that the client requested (OffsetCommit 2 to 4); `.none` to use the broker's retention.
     public var expiresAt: Timestamp
     /// The topic the client meant when it named it by id (OffsetCommit 10), `.zero` otherwise.
     public var topicID: TopicID
@@ -82,7 +82,7 @@ public struct MemberMetadata: Equatable, Sendable {
     public var instanceID: GroupInstanceID?
     public var clientID: String
     public var clientHost: String
-    /// −1 in records older than version 1: the session timeout holds.
+    /// −1 in records older than version 1, for which the session timeout applies instead.
     public var rebalanceTimeoutMilliseconds: Int32
     public var sessionTimeoutMilliseconds: Int32
     /// The member's metadata for the chosen protocol, opaque to the broker.

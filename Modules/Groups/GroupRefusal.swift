@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Why a request about a group got a lawful no. Each case but the bounds of our own has one Kafka error.
+/// Why a group request was refused. Each case names its Kafka error; Myelin's own limits reuse the closest one.
 public enum GroupRefusal: Error, Hashable, Sendable {
     /// The records are still being replayed (COORDINATOR_LOAD_IN_PROGRESS).
     case loadInProgress
@@ -44,9 +44,9 @@ public enum GroupRefusal: Error, Hashable, Sendable {
     case groupMetadataTooLarge(limit: ByteCount)
     /// The records of one commit are more than one batch may hold (INVALID_COMMIT_OFFSET_SIZE).
     case commitTooLarge(limit: ByteCount)
-    /// A text is longer than a record can say, 32,767 bytes (INVALID_REQUEST).
+    /// A string is longer than the 32,767 bytes that a record can store (INVALID_REQUEST).
     case textTooLong
-    /// The remark of a commit is too long, in UTF-16 units (OFFSET_METADATA_TOO_LARGE).
+    /// The metadata of a commit is too long, in UTF-16 units (OFFSET_METADATA_TOO_LARGE).
     case offsetMetadataTooLarge(limit: Int)
     /// The group still reads the topic (GROUP_SUBSCRIBED_TO_TOPIC).
     case groupSubscribedToTopic

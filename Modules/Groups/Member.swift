@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// A member of a group, between its join and its leaving or silence.
+/// A member of a group, from its join until it leaves or its session expires.
 struct Member: Sendable {
     let id: MemberID
     let instanceID: GroupInstanceID?
@@ -60,7 +60,7 @@ struct Member: Sendable {
 
     var isStatic: Bool { instanceID != nil }
 
-    /// A parked request proves that the member is there; its session runs again from the answer on.
+    /// A parked request shows that the member is alive. Its session restarts when the request is answered.
     var isExcusedFromHeartbeat: Bool { !isNew && (awaitingJoin != nil || awaitingSync != nil) }
 
     var metadataByteCount: Int { protocols.metadataByteCount }
@@ -88,7 +88,7 @@ struct Member: Sendable {
 extension [MemberProtocol] {
     var metadataByteCount: Int { reduce(0) { $0 + $1.metadata.count + $1.name.utf8.count } }
 
-    /// The first of each name, as Kafka keeps them.
+    /// Keeps the first protocol of each name, as Kafka does.
     var withoutDuplicates: [MemberProtocol] {
         var names: Set<String> = []
         return filter { names.insert($0.name).inserted }

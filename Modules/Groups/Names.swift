@@ -8,15 +8,15 @@ public struct GroupID: Name {
     public init(rawValue: String) { self.rawValue = rawValue }
 }
 
-/// What the coordinator called one incarnation of a member; empty until it has given one.
+/// The id that the coordinator assigns to one incarnation of a member; empty until it has assigned one.
 public struct MemberID: Name {
     public let rawValue: String
     public init(rawValue: String) { self.rawValue = rawValue }
-    /// What a member sends that has no id yet.
+    /// The id that a member sends before it has been assigned one.
     public static let unknown = MemberID("")
 }
 
-/// What a static member calls itself, across restarts (`group.instance.id`, KIP-345).
+/// The id of a static member, which stays the same across restarts (`group.instance.id`, KIP-345).
 public struct GroupInstanceID: Name {
     public let rawValue: String
     public init(rawValue: String) { self.rawValue = rawValue }

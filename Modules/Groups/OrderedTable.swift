@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A dictionary that remembers the order of insertion, so that whoever iterates it sees the same order in every run.
+/// A dictionary that keeps insertion order, so that iteration gives the same order in every run.
 ///
 /// Insertion, removal and look-up are O(1) amortised; removal leaves a gap that a later insertion closes.
 struct OrderedTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
@@ -18,7 +18,7 @@ struct OrderedTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     var count: Int { positions.count }
     var isEmpty: Bool { positions.isEmpty }
 
-    /// The value of `key`, changed in place. Values come with `insert` and go with `remove`.
+    /// Reads or changes the value of `key` in place. Use `insert` and `remove` to add or delete a key.
     subscript(key: Key) -> Value? {
         _read {
             if let position = positions[key] {

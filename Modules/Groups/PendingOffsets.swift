@@ -2,12 +2,12 @@
 
 internal import Primitives
 
-/// Offsets of one group that transactions want to commit and whose markers have not come.
+/// The offsets of one group that were committed in transactions whose markers have not arrived yet.
 struct PendingOffsets: Sendable {
     struct Entry: Sendable {
-        /// The latest that the log has acknowledged, and its order in the log.
+        /// The latest offset that the log has acknowledged, and its relative position in the log.
         var durable: (committed: CommittedOffset, order: Int64)?
-        /// Records that the log has not answered.
+        /// The number of records that the log has not acknowledged yet.
         var inFlightCount = 0
     }
 
@@ -18,7 +18,7 @@ struct PendingOffsets: Sendable {
     /// Whether a transaction wants to commit an offset of the partition.
     func contains(_ partition: TopicPartition) -> Bool { contains(partition, after: .min) }
 
-    /// Whether one may yet take the place of what stands at `order` in the log.
+    /// Whether a pending offset may still replace the record at position `order` in the log.
     func contains(_ partition: TopicPartition, after order: Int64) -> Bool {
         var isPending = false
         producers.forEach { _, entries in
@@ -32,7 +32,7 @@ struct PendingOffsets: Sendable {
         change(partition, of: producer) { $0.inFlightCount += 1 }
     }
 
-    /// The log has answered a record.
+    /// Applies the result of appending a record.
     mutating func settle(
         _ partition: TopicPartition, _ committed: CommittedOffset, in producer: ProducerID, order: Int64,
         isDurable: Bool
@@ -44,14 +44,14 @@ struct PendingOffsets: Sendable {
         }
     }
 
-    /// A record read back from the log.
+    /// Applies a record that was read back from the log.
     mutating func replay(
         _ partition: TopicPartition, _ committed: CommittedOffset, in producer: ProducerID, order: Int64
     ) {
         change(partition, of: producer) { $0.durable = (committed, order) }
     }
 
-    /// Takes out what the producer's transaction wanted to commit, sorted. What the log has not answered yet stays.
+    /// Removes and returns the producer's acknowledged offsets, sorted. Records still in flight stay pending.
     mutating func take(of producer: ProducerID) -> [(TopicPartition, CommittedOffset, order: Int64)] {
         guard let entries = producers[producer] else { return [] }
         var taken: [(TopicPartition, CommittedOffset, order: Int64)] = []

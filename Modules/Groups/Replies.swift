@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// The answer to one `GroupRequest`, of the same name.
+/// The reply to a `GroupRequest`; each case answers the request of the same name.
 public enum GroupReply: Equatable, Sendable {
     case join(Result<JoinedGroup, GroupRefusal>)
     case sync(Result<SyncedGroup, GroupRefusal>)
@@ -23,7 +23,7 @@ public enum GroupReply: Equatable, Sendable {
     case deleteGroups([DeletedGroup])
 }
 
-/// A member's place in a generation.
+/// The result of a successful JoinGroup.
 public struct JoinedGroup: Equatable, Sendable {
     public struct Member: Equatable, Sendable {
         public let memberID: MemberID
@@ -38,7 +38,7 @@ public struct JoinedGroup: Equatable, Sendable {
     public let leader: MemberID
     /// True where the leader must not assign again (KIP-814).
     public let skipAssignment: Bool
-    /// For the leader: everyone, in the order they joined. For others: empty.
+    /// All members in join order if the recipient is the leader; otherwise empty.
     public let members: [Member]
 }
 
@@ -64,7 +64,8 @@ public struct FetchedOffsets: Equatable, Sendable {
         public let partition: TopicPartition
         /// Nil where the group has no position: −1 on the wire.
         public let committed: CommittedOffset?
-        /// A transaction that is open wants to commit another offset, and the request asked for stable ones only: ask again.
+        /// Whether the request asked for stable offsets while an open transaction has a pending one.
+        /// The client must retry.
         public let isUnstable: Bool
 
         public init(partition: TopicPartition, committed: CommittedOffset?, isUnstable: Bool = false) {
@@ -75,7 +76,7 @@ public struct FetchedOffsets: Equatable, Sendable {
     }
 
     public let group: GroupID
-    /// As asked, in that order; or all, sorted. A group that does not exist has none.
+    /// The requested partitions in request order, or all committed ones, sorted. An unknown group has no offsets.
     public let partitions: [Partition]
     public let refusal: GroupRefusal?
 }
@@ -105,7 +106,7 @@ public struct DeletedGroup: Equatable, Sendable {
     public let refusal: GroupRefusal?
 }
 
-/// Where a classic group stands; the raw values are those of Kafka's tools.
+/// The state of a classic group. The raw values are the names that Kafka's tools show.
 public enum GroupState: String, Sendable, CaseIterable {
     case empty = "Empty"
     case preparingRebalance = "PreparingRebalance"

@@ -18,7 +18,7 @@ public enum GroupRequest: Equatable, Sendable {
     case deleteGroups([GroupID])
 }
 
-/// Who asks: a member by its id, and by its instance id where it is static.
+/// Identifies the sender of a request by its member id and, for a static member, its instance id.
 public struct MemberIdentity: Equatable, Sendable {
     public var memberID: MemberID
     public var instanceID: GroupInstanceID?
@@ -48,12 +48,12 @@ public struct JoinRequest: Equatable, Sendable {
     /// Address as text, with the slash that Kafka's tools expect (`/10.0.0.7`).
     public var clientHost: String
     public var sessionTimeoutMilliseconds: Int32
-    /// JoinGroup 0 has none: give the session timeout.
+    /// JoinGroup 0 has no such field; pass the session timeout instead.
     public var rebalanceTimeoutMilliseconds: Int32
     public var protocolType: String
     /// In order of preference.
     public var protocols: [MemberProtocol]
-    /// True from JoinGroup 4 on: a dynamic member without id is sent away with one (KIP-394).
+    /// True from JoinGroup 4 on: a dynamic member without an id is given one and must join again (KIP-394).
     public var requiresKnownMemberID: Bool
     /// True from JoinGroup 9 on: a returning static leader may be told to skip the assignment (KIP-814).
     public var supportsSkippingAssignment: Bool
@@ -176,7 +176,8 @@ public struct OffsetCommitRequest: Equatable, Sendable {
     }
 }
 
-/// TxnOffsetCommit: offsets that count once the producer's transaction is committed. Its coordinator has vouched for it.
+/// TxnOffsetCommit: offsets that take effect when the producer's transaction commits. The transaction coordinator has
+/// already verified the transaction.
 public struct TransactionalCommitRequest: Equatable, Sendable {
     public var producerID: ProducerID
     public var producerEpoch: ProducerEpoch
@@ -193,7 +194,7 @@ public struct TransactionalCommitRequest: Equatable, Sendable {
 public struct OffsetFetchRequest: Equatable, Sendable {
     public struct Partition: Equatable, Sendable {
         public var partition: TopicPartition
-        /// A commit for another topic of that name is not shown; `.zero` stands for any.
+        /// An offset committed for another topic of the same name is not returned; `.zero` matches any topic id.
         public var topicID: TopicID
 
         public init(_ partition: TopicPartition, topicID: TopicID = .zero) {
@@ -205,7 +206,7 @@ public struct OffsetFetchRequest: Equatable, Sendable {
     public var group: GroupID
     /// Nil for every partition the group has committed.
     public var partitions: [Partition]?
-    /// No offset of a partition for which a transaction wants to commit another one (KIP-447).
+    /// Whether to withhold the offset of a partition for which an open transaction has a pending one (KIP-447).
     public var requiresStable: Bool
 
     public init(group: GroupID, partitions: [Partition]?, requiresStable: Bool = false) {
@@ -226,7 +227,8 @@ public struct OffsetDeleteRequest: Equatable, Sendable {
     }
 }
 
-/// ListGroups. Filters as clients send them: any case, spaces around; empty for no filter, unknown words match nothing.
+/// ListGroups. Filters ignore letter case and surrounding spaces. An empty list matches all groups; an
+/// unknown word matches none.
 public struct ListRequest: Equatable, Sendable {
     public var states: [String]
     public var types: [String]

@@ -12,7 +12,7 @@ enum Deadline: Sendable {
 
 typealias TimerHandle = DeadlineHeap<Deadline>.Handle
 
-/// What follows when the log has answered an append.
+/// What to do when an append completes.
 enum Continuation: Sendable {
     case nothing
     case commitReply(RequestToken, [PartitionResult])
@@ -23,7 +23,7 @@ enum Continuation: Sendable {
     /// The static member goes on under its new id, if it still waits for that.
     case staticMember(GroupID, StaticReplacement)
 
-    /// The requests that wait for it are parked with the members.
+    /// Whether the requests that wait for this append are parked with the group's members.
     var isAboutMembers: Bool {
         switch self {
         case .assignments, .staticMember: true
@@ -32,7 +32,7 @@ enum Continuation: Sendable {
     }
 }
 
-/// A static member that came back under a new id into a stable group (KIP-345), and how to undo it.
+/// A static member that rejoined a stable group under a new id (KIP-345), with what is needed to undo that.
 struct StaticReplacement: Sendable {
     let token: RequestToken
     let instanceID: GroupInstanceID
@@ -45,12 +45,12 @@ struct StaticReplacement: Sendable {
 /// Records on their way to the log.
 struct PendingAppend: Sendable {
     let records: [GroupRecord]
-    /// Whose transaction they are part of.
+    /// The producer whose transaction includes the records, if any.
     let producerID: ProducerID?
     let continuation: Continuation
 }
 
-/// What all groups of a coordinator work with: limits, the time of this step, timers, chance, appends and effects.
+/// The state shared by all groups of a coordinator: limits, the current time, timers, randomness, appends and effects.
 struct StepContext: Sendable {
     let limits: GroupLimits
     var entropy: Entropy
@@ -61,7 +61,7 @@ struct StepContext: Sendable {
     var appends = OrderedTable<AppendTicket, PendingAppend>()
     var counts = GroupCounts()
     private var lastTicket = AppendTicket(0)
-    /// Of the last record of an offset that was replayed or acknowledged: which of two came later in the log.
+    /// Numbers the offset records as they are replayed or acknowledged, to tell which of two is later in the log.
     private var lastOrder: Int64 = 0
 
     init(limits: GroupLimits, entropy: Entropy) {
@@ -123,13 +123,13 @@ struct StepContext: Sendable {
     }
 }
 
-/// Plain counts for the driver to export; they only grow.
+/// Monotonic counters for the driver to export.
 public struct GroupCounts: Equatable, Sendable {
     /// Generations that got their assignments.
     public internal(set) var completedRebalances = 0
     /// Rebalances begun.
     public internal(set) var startedRebalances = 0
-    /// Partitions whose committed offset the log has kept.
+    /// Offset commits that became durable, counted per partition.
     public internal(set) var committedOffsets = 0
     /// Offsets that retention or a deleted topic removed.
     public internal(set) var expiredOffsets = 0
