@@ -2,19 +2,19 @@
 
 public import Primitives
 
-/// What happened.
+/// An input to `TransactionCoordinator.step`.
 public enum TransactionEvent: Equatable, Sendable {
-    /// Every record of the partition has been replayed; from here on the coordinator serves, in this epoch of its leader.
+    /// Every record of the partition has been replayed. The coordinator now serves requests in this leader epoch.
     case loaded(coordinatorEpoch: LeaderEpoch)
-    /// This node leads the partition no more: everything pending fails, and the next leader goes on from the log.
+    /// This node no longer leads the partition. Every pending request fails; the next leader continues from the log.
     case resigned
-    /// A client, a broker or an operator asked.
+    /// A client, a broker or an operator sent a request.
     case requested(RequestToken, TransactionRequest)
     /// The records of the ticket are durable.
     case appended(AppendTicket)
-    /// The records of the ticket are not acknowledged.
+    /// The append of this ticket was not acknowledged.
     case appendFailed(AppendTicket, AppendFailure)
-    /// Answers one `.allocateProducerID`; nil when there is none to be had now.
+    /// The answer to one `.allocateProducerID`; nil if no id is available now.
     case producerIDAllocated(ProducerID?)
     /// Each partition of the ticket has its marker, or needs none any more.
     case markersWritten(MarkerTicket)
@@ -28,13 +28,13 @@ public enum TransactionEffect: Equatable, Sendable {
     case reply(RequestToken, TransactionReply)
     /// Write the records as one batch with acks=all and report `.appended` or `.appendFailed` with the ticket.
     case append([TransactionRecord], AppendTicket)
-    /// Get a producer id that nobody else has and report `.producerIDAllocated`.
+    /// Allocate an unused producer id and report `.producerIDAllocated`.
     case allocateProducerID
-    /// Write a marker to each partition, however often it takes, and report `.markersWritten`; given up by `.resigned`.
+    /// Write a marker to each partition, retrying until it succeeds or until `.resigned`, and report `.markersWritten`.
     case writeMarkers(TransactionMarkers, MarkerTicket)
 }
 
-/// How a transaction ended, for each of its partitions.
+/// The commit or abort markers to write to the partitions of a transaction.
 public struct TransactionMarkers: Equatable, Sendable {
     public var transactionalID: TransactionalID
     public var producer: ProducerIdentity

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// What an application calls its transactions, across restarts (`transactional.id`); the empty one names nothing.
+/// The id of a transactional producer, which stays the same across restarts (`transactional.id`). Empty is invalid.
 public struct TransactionalID: Name {
     public let rawValue: String
     public init(rawValue: String) { self.rawValue = rawValue }
@@ -21,9 +21,9 @@ public struct ProducerIdentity: Hashable, Sendable, CustomStringConvertible {
     public var description: String { "producer \(producerID) epoch \(producerEpoch)" }
 }
 
-/// Where a transaction stands; raw values are those of `__transaction_state`.
+/// The state of a transaction. The raw values are those stored in `__transaction_state`.
 public enum TransactionState: Int8, Sendable, CaseIterable, CustomStringConvertible {
-    /// A producer has begun, its transaction has not.
+    /// The producer is initialized but has not begun a transaction.
     case empty = 0
     case ongoing = 1
     /// Decided: it will be committed, whatever happens.
@@ -47,7 +47,7 @@ public enum TransactionState: Int8, Sendable, CaseIterable, CustomStringConverti
     }
 }
 
-/// Names one `.writeMarkers`; later ones are greater.
+/// Identifies one `.writeMarkers` effect. Later tickets are greater.
 public struct MarkerTicket: Number {
     public let rawValue: Int64
     @inlinable public init(rawValue: Int64) { self.rawValue = rawValue }

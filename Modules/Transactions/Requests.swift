@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// What a coordinator is asked.
+/// A request to the transaction coordinator.
 public enum TransactionRequest: Equatable, Sendable {
     case initialize(InitializeRequest)
     case addPartitions(AddPartitionsRequest)
@@ -14,11 +14,11 @@ public enum TransactionRequest: Equatable, Sendable {
     case list(TransactionFilter)
 }
 
-/// A producer begins, or recovers from an error (KIP-360).
+/// InitProducerId: a producer starts, or recovers from an error (KIP-360).
 public struct InitializeRequest: Equatable, Sendable {
     public var transactionalID: TransactionalID
     public var timeoutMilliseconds: Int32
-    /// Who the producer takes itself for; nil for one that has just started.
+    /// The producer id and epoch that the producer currently has; nil if it has just started.
     public var expected: ProducerIdentity?
 
     public init(_ id: TransactionalID, timeoutMilliseconds: Int32, expected: ProducerIdentity? = nil) {
@@ -28,7 +28,7 @@ public struct InitializeRequest: Equatable, Sendable {
     }
 }
 
-/// Partitions become part of a transaction, which begins with the first.
+/// AddPartitionsToTxn. Adding the first partition begins the transaction.
 public struct AddPartitionsRequest: Equatable, Sendable {
     public var transactionalID: TransactionalID
     public var producer: ProducerIdentity
@@ -59,7 +59,7 @@ public struct VerifyPartitionsRequest: Equatable, Sendable {
     }
 }
 
-/// A producer decides.
+/// EndTxn: a producer commits or aborts its transaction.
 public struct EndRequest: Equatable, Sendable {
     public var transactionalID: TransactionalID
     public var producer: ProducerIdentity
@@ -76,25 +76,25 @@ public struct EndRequest: Equatable, Sendable {
     }
 }
 
-/// Which transactions to name; empty filters let all pass.
+/// Selects the transactions to list. An empty filter matches all.
 public struct TransactionFilter: Equatable, Sendable {
     public var states: [TransactionState] = []
     public var producerIDs: [ProducerID] = []
-    /// Only transactions that began longer ago.
+    /// Matches only transactions that began more than this long ago.
     public var olderThanMilliseconds: Int64?
 
     public init() {}
 }
 
-/// The answer to one `TransactionRequest`, of the same name.
+/// The reply to a `TransactionRequest`; each case answers the request of the same name.
 public enum TransactionReply: Equatable, Sendable {
-    /// Who the producer is from now on.
+    /// The producer's new id and epoch.
     case initialize(Result<ProducerIdentity, TransactionRefusal>)
-    /// All partitions or none.
+    /// nil if all partitions were added; otherwise none was.
     case addPartitions(TransactionRefusal?)
     /// One for each partition, in order; nil where it is part of the ongoing transaction.
     case verifyPartitions([TransactionRefusal?])
-    /// Who the producer is in its next transaction.
+    /// The id and epoch for the producer's next transaction.
     case end(Result<ProducerIdentity, TransactionRefusal>)
     case abort(TransactionRefusal?)
     /// One for each id, in order.
@@ -109,7 +109,7 @@ public struct ListedTransaction: Equatable, Sendable {
 }
 
 extension TransactionRequest {
-    /// The same no for everything the request asks.
+    /// The reply that refuses every part of the request with `refusal`.
     public func refused(_ refusal: TransactionRefusal) -> TransactionReply {
         switch self {
         case .initialize: .initialize(.failure(refusal))

@@ -3,9 +3,9 @@
 internal import Primitives
 
 extension TransactionCoordinator {
-    /// The log has answered: what it has acknowledged takes effect, and the next step follows by itself.
+    /// Handles the result of an append: durable records take effect, and each transaction moves to its next step.
     mutating func settle(_ ticket: AppendTicket, _ failure: AppendFailure?) {
-        // After a resignation nobody waits any more.
+        // After `.resigned` no append is pending.
         guard let pending = appends.removeValue(forKey: ticket) else { return }
         for record in pending.records { applyWritten(record, isDurable: failure == nil) }
         answer(pending.continuation, failure)
@@ -24,14 +24,14 @@ extension TransactionCoordinator {
         let id = record.transactionalID
         transactions[id]?.pending = nil
         guard isDurable else {
-            // An id whose first record the log refused has not begun.
+            // A new id whose first record could not be appended is forgotten.
             if transactions[id]?.metadata.producerEpoch == ProducerEpoch.none { transactions[id] = nil }
             return
         }
         switch record {
         case .changed(_, let metadata):
             cancelTimer(of: id)
-            // A classic client's last step may be written again.
+            // The final record of a classic client may be appended again, and must not be counted twice.
             if transactions[id]?.metadata.state.isOpen == true { count(metadata.state) }
             transactions[id]?.metadata = metadata
             if metadata.state == .ongoing || metadata.state == .empty { transactions[id]?.hasSuccessor = false }
@@ -51,7 +51,7 @@ extension TransactionCoordinator {
         }
     }
 
-    /// Tells those who wait for an append how it went.
+    /// Answers the request that waits for an append.
     mutating func answer(_ continuation: Continuation, _ failure: AppendFailure?) {
         let refusal = failure?.transactionRefusal
         switch continuation {
@@ -74,7 +74,7 @@ extension TransactionCoordinator {
 
     // MARK: What follows by itself
 
-    /// Does what an id that waits for nothing needs: time for an ongoing transaction, markers for a decided one.
+    /// Starts the next step of an idle id: the timeout of an ongoing transaction, or the markers of a decided one.
     mutating func proceed(with id: TransactionalID) {
         guard let transaction = transactions[id], transaction.pending == nil, transaction.timer == nil else { return }
         let metadata = transaction.metadata
@@ -97,7 +97,7 @@ extension TransactionCoordinator {
         append(metadata.completed(at: wall), of: id, then: .none)
     }
 
-    /// What nobody asks for again is tried again when the log refused it.
+    /// Schedules a retry after a failed append, because no client repeats a timeout abort or a completion.
     private mutating func retryLater(_ id: TransactionalID) {
         guard let transaction = transactions[id], transaction.metadata.state.isOpen, transaction.timer == nil else {
             return
@@ -147,7 +147,7 @@ extension TransactionCoordinator {
             &expirationTimer, to: deadline(inMilliseconds: limits.expirationCheckMilliseconds), for: .expirationCheck)
     }
 
-    /// Forgets ids that nobody has used for long.
+    /// Removes the ids that have been unused for `transactional.id.expiration.ms`.
     private mutating func expire() {
         let oldest = wall.advanced(byMilliseconds: -limits.expirationMilliseconds)
         var expired = transactions.filter { _, transaction in

@@ -52,7 +52,7 @@ extension TransactionCoordinator {
         }
     }
 
-    /// The first time that this id is heard of.
+    /// Initializes a transactional id that the coordinator has not seen before.
     private mutating func create(
         _ content: InitializeRequest, _ request: TransactionRequest, for token: RequestToken
     ) throws(TransactionRefusal) {
@@ -80,7 +80,7 @@ extension TransactionCoordinator {
         if transaction.metadata.state == .prepareCommit, transaction.metadata.producer == content.producer {
             transactions[id]?.hasSuccessor = true
         }
-        // First, since the step under way may give the producer another id.
+        // Checked before the producer id, because the pending step may change that id.
         guard transaction.pending == nil else {
             guard content.version.bumpsEpoch, isAddingPartitions(transaction),
                 transaction.latecomers.count < limits.partitionCountMax
@@ -106,8 +106,8 @@ extension TransactionCoordinator {
         return true
     }
 
-    /// Takes up the requests for partitions that came meanwhile: a producer that begins to write to many asks once for each. The
-    /// first brings all of them into the log, where the others find theirs.
+    /// Handles the requests to add partitions that arrived during an append. A producer that starts writing to many
+    /// partitions sends one for each. The first request is widened to cover all of them, so one append is enough.
     mutating func admitLatecomers(to id: TransactionalID) {
         guard let late = transactions[id]?.latecomers, let first = late.first else { return }
         transactions[id]?.latecomers = []
@@ -119,14 +119,14 @@ extension TransactionCoordinator {
         for other in late.dropFirst() { handleRequest(.addPartitions(other.content), for: other.token) }
     }
 
-    /// When the first of them failed: what the log did not take now it would not take from them either.
+    /// Refuses the queued requests after the append before them failed, since theirs would fail too.
     mutating func refuseLatecomers(of id: TransactionalID, _ refusal: TransactionRefusal) {
         let late = transactions[id]?.latecomers ?? []
         transactions[id]?.latecomers = []
         for one in late { reply(one.token, .addPartitions(refusal)) }
     }
 
-    /// What is being written does not count: the partition's leader checks once more when it appends.
+    /// Ignores appends in flight, because the partition's leader checks again when it appends.
     private func verify(_ content: VerifyPartitionsRequest) throws(TransactionRefusal) -> [TransactionRefusal?] {
         try check(content.transactionalID)
         guard let metadata = transactions[content.transactionalID]?.metadata else { throw .invalidProducerIDMapping }
@@ -151,7 +151,8 @@ extension TransactionCoordinator {
         let metadata = transaction.metadata
         switch try metadata.judge(content, hasSuccessor: transaction.hasSuccessor) {
         case .alreadyDone where content.version.bumpsEpoch: reply(token, .end(.success(metadata.producer)))
-        // It may be the next transaction's end, and this coordinator replaced without knowing: the log tells (see `adding`).
+        // This may end a later transaction, if this coordinator was replaced without knowing it. Only an append shows
+        // whether it still coordinates (see `adding`).
         case .alreadyDone: append(metadata, of: id, then: .ended(token, metadata.producer))
         case .prepare:
             var nextID: ProducerID?
@@ -210,7 +211,7 @@ extension TransactionCoordinator {
 
     // MARK: Producer ids
 
-    /// A producer id that nobody has; nil when the request waits for one and is taken again when it comes.
+    /// An unused producer id, or nil if the request has been queued until one is allocated.
     private mutating func takeFreshID(
         for token: RequestToken, _ request: TransactionRequest
     ) throws(TransactionRefusal) -> ProducerID? {
@@ -228,7 +229,7 @@ extension TransactionCoordinator {
         let (token, request) = idWaiters.removeFirst()
         guard let id else { return reply(token, request.refused(.loadInProgress)) }
         freshIDs.append(id)
-        // Things may have changed meanwhile; an id that is not needed any more serves the next.
+        // The state may have changed meanwhile. If the request no longer needs the id, the next one uses it.
         handleRequest(request, for: token)
     }
 }

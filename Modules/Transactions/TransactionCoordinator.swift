@@ -4,9 +4,9 @@ public import Primitives
 
 /// Coordinates the transactions of one partition of `__transaction_state`, as Kafka 4 does.
 ///
-/// A pure core: events go in, effects come out. Its life: `replay` every record of the partition, `.loaded`, requests,
-/// `.resigned`. A step changes nothing before the log has it. From the moment a decision is in the log every later
-/// coordinator carries the same one out.
+/// It does no I/O: events go in and effects come out. The driver calls `replay` for every record of the partition, then
+/// sends `.loaded`, requests, and finally `.resigned`. A state change takes effect only once it is in the log. Once a
+/// decision is in the log, every later coordinator carries out that same decision.
 /// - SeeAlso: docs/decisions/0018-transactions.md; KIP-98, KIP-360, KIP-588, KIP-664, KIP-890
 public struct TransactionCoordinator: Sendable {
     enum Phase: Sendable {
@@ -15,7 +15,7 @@ public struct TransactionCoordinator: Sendable {
         case resigned
     }
 
-    /// What keeps a transactional id from taking its next step.
+    /// The operation that a transactional id must wait for before its next step.
     enum Pending: Sendable {
         case append(AppendTicket)
         case markers(MarkerTicket)
@@ -25,13 +25,14 @@ public struct TransactionCoordinator: Sendable {
         /// What the log has acknowledged.
         var metadata: TransactionMetadata
         var pending: Pending?
-        /// Of a prepared one: only the record of its completion is missing.
+        /// Whether a prepared transaction has all its markers, so that only its completion record is missing.
         var areMarkersWritten = false
-        /// The producer has begun its next transaction while the end of this one was being written, so it knows how this one ended.
+        /// Whether the producer began its next transaction while this one's commit was being completed. It then knows
+        /// how this one ended.
         var hasSuccessor = false
-        /// More partitions for the transaction, asked for while others were being written.
+        /// Requests to add partitions that arrived while other partitions were being appended.
         var latecomers: [(token: RequestToken, content: AddPartitionsRequest)] = []
-        /// Of an ongoing transaction: its time-out. Of a prepared one: the next try to write that it is complete.
+        /// The timeout of an ongoing transaction, or the next attempt to append the completion of a prepared one.
         var timer: DeadlineHeap<Deadline>.Handle?
     }
 
@@ -41,9 +42,9 @@ public struct TransactionCoordinator: Sendable {
         case expirationCheck
     }
 
-    /// What follows when the log has answered an append.
+    /// What to do when an append completes.
     enum Continuation: Sendable {
-        /// Nobody waits.
+        /// No request waits for the append.
         case none
         case timedOut
         case initialized(RequestToken, ProducerIdentity)
@@ -51,7 +52,7 @@ public struct TransactionCoordinator: Sendable {
         /// The decision is in the log: markers follow, and the client may go on.
         case ended(RequestToken, ProducerIdentity)
         case aborted(RequestToken)
-        /// The transaction before is aborted first: the producer asks again.
+        /// The previous transaction must be aborted first, so the producer is told to retry.
         case fencedForInitialize(RequestToken)
     }
 
@@ -68,9 +69,9 @@ public struct TransactionCoordinator: Sendable {
     var markers: [MarkerTicket: TransactionalID] = [:]
     var timers = DeadlineHeap<Deadline>()
     var expirationTimer: DeadlineHeap<Deadline>.Handle?
-    /// Producer ids that nobody has seen.
+    /// Producer ids that were allocated but not yet given to a producer.
     var freshIDs: [ProducerID] = []
-    /// Requests that need one, in the order they came.
+    /// Requests that wait for a producer id, in order of arrival.
     var idWaiters: [(token: RequestToken, request: TransactionRequest)] = []
     var now = Instant(nanoseconds: 0)
     var wall = Timestamp.none
@@ -84,12 +85,12 @@ public struct TransactionCoordinator: Sendable {
     /// The earliest moment at which `.timePassed` may change something; nil while nothing waits.
     public var nextDeadline: Instant? { timers.next }
 
-    /// Takes one event and says what follows.
+    /// Handles one event.
     ///
     /// - Parameters:
-    ///   - now: never earlier than before.
-    ///   - wall: goes into records and decides what has timed out.
-    ///   - effects: what to do is appended, in the order to do it.
+    ///   - now: Monotonic time, never earlier than in the previous call.
+    ///   - wall: Wall-clock time, which is stored in records and decides what has timed out.
+    ///   - effects: The resulting effects are appended here, in the order in which they must be carried out.
     public mutating func step(
         _ event: TransactionEvent, at now: Instant, wall: Timestamp, into effects: inout [TransactionEffect]
     ) {
@@ -119,9 +120,9 @@ public struct TransactionCoordinator: Sendable {
 
     // MARK: Loading and resigning
 
-    /// Takes over one record of the log, in the order of the log; a later one of the same id counts.
+    /// Replays one record. Records must come in log order; the last one of an id wins.
     ///
-    /// - Precondition: before `.loaded`.
+    /// - Precondition: `.loaded` has not been sent.
     public mutating func replay(_ record: TransactionRecord) {
         precondition(phase == .loading, "a record is replayed while \(phase)")
         switch record {
@@ -130,7 +131,8 @@ public struct TransactionCoordinator: Sendable {
         }
     }
 
-    /// Goes on where the coordinator before stopped: decided transactions are carried out, ongoing ones keep their time.
+    /// Continues the previous coordinator's work: completes decided transactions and resumes the
+    /// timeouts of ongoing ones.
     private mutating func begin(in epoch: LeaderEpoch) {
         precondition(phase == .loading, "loaded while \(phase)")
         phase = .serving
@@ -158,7 +160,7 @@ public struct TransactionCoordinator: Sendable {
 
     mutating func reply(_ token: RequestToken, _ reply: TransactionReply) { effects.append(.reply(token, reply)) }
 
-    /// Writes where an id is to stand; until the log answers, the id takes no other step.
+    /// Appends the new state of an id. The id takes no other step until the append completes.
     mutating func append(_ metadata: TransactionMetadata, of id: TransactionalID, then continuation: Continuation) {
         append([.changed(id, metadata)], then: continuation)
     }
@@ -185,13 +187,13 @@ public struct TransactionCoordinator: Sendable {
     /// Ids held, those without a transaction included.
     public var transactionCount: Int { transactions.count }
 
-    /// How many ids stand in each state.
+    /// The number of ids in each state.
     public var countByState: [TransactionState: Int] {
         transactions.values.reduce(into: [:]) { $0[$1.metadata.state, default: 0] += 1 }
     }
 
-    /// Open transactions that should have ended a minute ago, ascending by id: their partitions take no markers, or the log
-    /// takes no decision.
+    /// Open transactions that are more than a minute past their timeout, sorted by id. Either their markers or their
+    /// decision cannot be written.
     public func overdue(at wall: Timestamp) -> [ListedTransaction] {
         transactions.filter { _, transaction in
             let metadata = transaction.metadata
@@ -202,7 +204,7 @@ public struct TransactionCoordinator: Sendable {
         .sorted { $0.transactionalID < $1.transactionalID }
     }
 
-    /// When the oldest transaction that is not complete began, with its id; nil where all are.
+    /// The id and start time of the oldest open transaction; nil if none is open.
     public var oldestOpen: (id: TransactionalID, startedAt: Timestamp)? {
         transactions.filter(\.value.metadata.state.isOpen)
             .map { (id: $0.key, startedAt: $0.value.metadata.startedAt) }
@@ -211,7 +213,7 @@ public struct TransactionCoordinator: Sendable {
 }
 
 extension TransactionState {
-    /// Whether partitions hold records whose fate consumers do not know yet.
+    /// Whether partitions may hold records of the transaction without a commit or abort marker.
     public var isOpen: Bool {
         switch self {
         case .ongoing, .prepareCommit, .prepareAbort: true
@@ -220,11 +222,11 @@ extension TransactionState {
     }
 }
 
-/// Plain counts for the driver to export; they only grow.
+/// Monotonic counters for the driver to export.
 public struct TransactionCounts: Equatable, Sendable {
     public internal(set) var committed = 0
     public internal(set) var aborted = 0
-    /// Aborted because their time was up; also counted as aborted.
+    /// Transactions aborted by their timeout. They are also counted in `aborted`.
     public internal(set) var timedOut = 0
     /// Ids that were not used for `transactional.id.expiration.ms`.
     public internal(set) var expired = 0

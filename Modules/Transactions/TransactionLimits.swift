@@ -9,7 +9,7 @@ public struct TransactionLimits: Sendable {
     /// `transaction.remove.expired.transaction.cleanup.interval.ms`
     public var expirationCheckMilliseconds: Int64 = 60 * 60_000
 
-    /// Pause before what the log refused, or what met a write under way, is tried again.
+    /// The pause before retrying a step that failed to append, or that found another append in flight.
     public var retryMilliseconds: Int64 = 500
     /// Transactional ids of this coordinator.
     public var transactionCountMax = 100_000

@@ -5,7 +5,7 @@ public import Primitives
 /// One record of `__transaction_state`, as far as this version understands it.
 public enum DecodedTransactionRecord: Equatable, Sendable {
     case record(TransactionRecord)
-    /// A kind of a later version: stays in the log, is not replayed.
+    /// A record type of a later version. It stays in the log but is skipped.
     case unknown(keyVersion: Int16)
 }
 
@@ -39,7 +39,8 @@ extension TransactionRecord {
     /// Reads one record of the log.
     ///
     /// - Parameter value: nil for a tombstone.
-    /// - Throws: `.invalidValue` for an unknown version or state of a known value, and what truncated or garbled bytes deserve.
+    /// - Throws: `DecodeError` for truncated or corrupt bytes, and `.invalidValue` for an unknown value
+    ///   version or state.
     public static func decode(key: SharedBytes, value: SharedBytes?) throws(DecodeError) -> DecodedTransactionRecord {
         var reader = ByteReader(key)
         let version = try reader.readInt16()

@@ -6,7 +6,7 @@ public import Primitives
 ///
 /// - SeeAlso: docs/formats/transaction-state.md
 public enum TransactionRecord: Equatable, Sendable {
-    /// The id stands here now.
+    /// The new state of the id.
     case changed(TransactionalID, TransactionMetadata)
     /// Tombstone: the id is forgotten.
     case removed(TransactionalID)
@@ -21,13 +21,13 @@ public enum TransactionRecord: Equatable, Sendable {
 /// Everything about one transactional id at one moment.
 public struct TransactionMetadata: Equatable, Sendable {
     public var producerID: ProducerID
-    /// The id before this one, when its epochs ran out; a client may still retry under it.
+    /// The previous producer id, whose epochs ran out. A client may still retry with it.
     public var previousProducerID = ProducerID.none
-    /// The id after this one, chosen when a transaction was prepared with the last epoch.
+    /// The next producer id, chosen when a transaction was prepared with the last epoch.
     public var nextProducerID = ProducerID.none
     /// `.none` until the first InitProducerId has been written.
     public var producerEpoch: ProducerEpoch
-    /// The epoch before, for a client that retries with it (KIP-360). Not in the log, as in Kafka.
+    /// The previous epoch, for a client that retries with it (KIP-360). As in Kafka, it is not stored in the log.
     public var lastProducerEpoch = ProducerEpoch.none
     public var timeoutMilliseconds: Int32
     public var state: TransactionState
@@ -36,7 +36,7 @@ public struct TransactionMetadata: Equatable, Sendable {
     /// When the transaction began; `.none` before the first one.
     public var startedAt = Timestamp.none
     public var updatedAt: Timestamp
-    /// How the client takes part.
+    /// The transaction protocol version that the client uses.
     public var version = TransactionVersion.classic
 
     public init(

@@ -2,23 +2,23 @@
 
 internal import Primitives
 
-// Where a transactional id may go from where it stands. Each function returns what would be written; nothing changes before
-// the log has it.
+// The state transitions of a transactional id. Each function returns the metadata to append; nothing
+// changes until it is in the log.
 
 extension ProducerEpoch {
-    /// The last epoch but one is the last that a client sees: the one after it is left for fencing.
+    /// Whether the epochs are used up. Clients see at most `Int16.max - 1`; the last epoch is reserved for fencing.
     var isExhausted: Bool { rawValue >= .max - 1 }
 
-    /// Not to be used by a client: it can only be followed by another producer id.
+    /// Whether this is the reserved last epoch, which no client may use. Only a new producer id can follow it.
     var isLast: Bool { rawValue == .max }
 }
 
 extension TransactionMetadata {
     // MARK: Beginning
 
-    /// A producer of this id begins, or recovers.
+    /// The state after InitProducerId.
     ///
-    /// - Parameter freshID: A producer id that nobody has; needed when `needsProducerID(for:)`.
+    /// - Parameter freshID: An unused producer id; required if `needsProducerID(for:)` is true.
     func initialized(
         by request: InitializeRequest, freshID: ProducerID?, at wall: Timestamp
     ) throws(TransactionRefusal) -> TransactionMetadata {
@@ -43,7 +43,7 @@ extension TransactionMetadata {
             next.producerEpoch = producerEpoch.next
             return next
         }
-        // A retry of a call that succeeded keeps what that call gave.
+        // A retry of a successful call gets the same epoch as that call.
         guard expected != lastProducerEpoch || expected == producerEpoch else { return next }
         guard expected == producerEpoch else { throw .producerFenced }
         next.lastProducerEpoch = producerEpoch
@@ -51,12 +51,12 @@ extension TransactionMetadata {
         return next
     }
 
-    /// Whether the epochs of the producer id are used up and the caller is the one who holds the last.
+    /// Whether the producer id's epochs are used up, and the request names the current epoch or none.
     func needsProducerID(for request: InitializeRequest) -> Bool {
         producerEpoch.isExhausted && (request.expected.map { $0.producerEpoch == producerEpoch } ?? true)
     }
 
-    /// A producer that says who it was must be the one of this id, or have been so until its epochs ran out.
+    /// Checks that the producer id in a request is the current one, or the previous one whose epochs ran out.
     func checkExpected(_ expected: ProducerIdentity?) throws(TransactionRefusal) {
         guard let expected, producerEpoch != .none, expected.producerID != producerID else { return }
         guard expected.producerID == previousProducerID, expected.producerEpoch.isExhausted else {
@@ -77,8 +77,8 @@ extension TransactionMetadata {
         let isOngoing = state == .ongoing
         let known = isOngoing ? partitions : []
         let added = Set(request.partitions).subtracting(known)
-        // A coordinator that was replaced and does not know it may take the next transaction for the one it knows: where the epoch
-        // does not tell them apart, only the log says who coordinates.
+        // A coordinator that was replaced without knowing it may mistake a later transaction for the one it knows.
+        // Unless the epoch tells them apart, it appends anyway, which succeeds only if it still coordinates.
         if isOngoing, added.isEmpty, request.version.bumpsEpoch { return nil }
         var next = self
         next.state = .ongoing
@@ -91,9 +91,9 @@ extension TransactionMetadata {
 
     // MARK: Ending
 
-    /// Commit or abort, before any marker is written.
+    /// The state that records the decision to commit or abort, before any marker is written.
     ///
-    /// - Parameter nextID: A producer id that nobody has; needed when the epoch rises past the last that clients see.
+    /// - Parameter nextID: An unused producer id; required if the epoch rises past the last one that clients may see.
     func prepared(
         isCommit: Bool, version: TransactionVersion, nextID: ProducerID?, at wall: Timestamp
     ) -> TransactionMetadata {
@@ -110,7 +110,7 @@ extension TransactionMetadata {
         return next
     }
 
-    /// Abort, under an epoch that the producer does not have: it can do no more.
+    /// The state that aborts the transaction under a higher epoch, which fences the producer.
     func fenced(at wall: Timestamp) -> TransactionMetadata {
         precondition(state == .ongoing, "a transaction is fenced while \(state)")
         var next = self
@@ -121,7 +121,7 @@ extension TransactionMetadata {
         return next
     }
 
-    /// Every partition has its marker.
+    /// The state once every partition has its marker.
     func completed(at wall: Timestamp) -> TransactionMetadata {
         precondition(
             state == .prepareCommit || state == .prepareAbort, "a transaction is completed while \(state)")
@@ -137,15 +137,15 @@ extension TransactionMetadata {
         return next
     }
 
-    /// Who the client is once a prepared transaction is complete.
+    /// The client's producer id and epoch once the prepared transaction is complete.
     var producerAfterCompletion: ProducerIdentity {
         nextProducerID == .none ? producer : ProducerIdentity(nextProducerID, ProducerEpoch(0))
     }
 
-    /// What an end means here; the two versions differ in how a retry is told from the next end.
+    /// Decides how to handle EndTxn. The two protocol versions differ in how they tell a retry from a new request.
     ///
-    /// - Parameter hasSuccessor: The producer has begun its next transaction, and was told to wait for this one's end. A classic
-    ///   client that aborts now means the next, which never got a partition.
+    /// - Parameter hasSuccessor: Whether the producer began its next transaction and was told to wait for this one to
+    ///   complete. An abort from a classic client then refers to that next transaction, which has no partitions.
     func judge(_ request: EndRequest, hasSuccessor: Bool) throws(TransactionRefusal) -> EndDecision {
         let isRetry = request.version.bumpsEpoch && isRetry(of: request)
         guard request.producer.producerID == producerID || isRetry else { throw .invalidProducerIDMapping }
@@ -156,10 +156,10 @@ extension TransactionMetadata {
             throw .concurrentTransactions
         case .completeCommit where request.isCommit, .completeAbort where !request.isCommit:
             guard request.version.bumpsEpoch, !isRetry else { return .alreadyDone }
-            // The same epoch is the next transaction, and one without partitions can only be aborted.
+            // The current epoch refers to the next transaction, which has no partitions and so can only be aborted.
             guard !request.isCommit else { throw .invalidState(state) }
             return .prepare
-        // The request that would have opened it was lost, so nothing can have been written.
+        // The request that would have begun the transaction was lost, so nothing can have been written.
         case .empty where !request.isCommit: return request.version.bumpsEpoch ? .prepare : .alreadyDone
         case .prepareCommit where !request.isCommit && hasSuccessor: throw .concurrentTransactions
         case .completeCommit where !request.isCommit && hasSuccessor && !request.version.bumpsEpoch: return .alreadyDone
@@ -169,7 +169,7 @@ extension TransactionMetadata {
         }
     }
 
-    /// Whether the client sends again an end that was carried out: its epoch is one behind, or one id behind.
+    /// Whether the request repeats an EndTxn that was carried out: it is one epoch behind, or one producer id behind.
     private func isRetry(of request: EndRequest) -> Bool {
         let epoch = request.producer.producerEpoch
         if request.producer.producerID == producerID { return !epoch.isLast && epoch.next == producerEpoch }
@@ -179,7 +179,7 @@ extension TransactionMetadata {
 
     private func acceptsEpoch(of request: EndRequest, isRetry: Bool) -> Bool {
         let isCurrent = request.producer.producerEpoch == producerEpoch && request.producer.producerID == producerID
-        // The last epoch is never a client's: it has been fenced, and begins anew.
+        // No client may use the last epoch. The producer has been fenced and must initialize again.
         guard !(producerEpoch.isLast && nextProducerID == .none) else { return false }
         guard request.version.bumpsEpoch else { return isCurrent }
         switch state {
@@ -190,7 +190,7 @@ extension TransactionMetadata {
     }
 }
 
-/// What is to be done about an end that is lawful.
+/// How to handle a valid EndTxn.
 enum EndDecision {
     case prepare
     /// It was carried out before: the client did not get the answer.
