@@ -2,10 +2,10 @@
 
 public import Metadata
 
-/// How a broker reaches the controller that decides for the cluster: in its own process, or over the network.
+/// How a broker reaches the active controller, in its own process or over the network.
 ///
-/// Confined to the loop of its owner. Publications come in the order of the metadata log, and the reply to a command comes
-/// after the publication that holds what the command led to.
+/// Confined to the loop of its owner. Publications come in the order of the metadata log, and the reply to a command
+/// comes after the publication that includes the command's records.
 public protocol ControllerPort: AnyObject {
     /// Calls `body` after every commit, and at once with the present image and an empty delta when there is one.
     func subscribe(_ body: @escaping (MetadataPublication) -> Void)

@@ -4,7 +4,7 @@ public import Metadata
 public import Primitives
 public import StorageEngine
 
-/// Who a data folder belongs to: its file `meta.properties`.
+/// The identity of a data folder, stored in its file `meta.properties`.
 ///
 /// - SeeAlso: docs/formats/metadata.md
 public struct DataFolderIdentity: Hashable, Sendable {
@@ -15,32 +15,32 @@ public struct DataFolderIdentity: Hashable, Sendable {
 
     public let clusterID: ClusterID
     public let node: NodeID
-    /// Names this folder for ever, also when it is mounted elsewhere.
+    /// The permanent id of this folder, wherever it is mounted.
     public let directory: IncarnationID
     public let role: DataFolderRole
 }
 
-/// What lives in a data folder. Ids of brokers and of controllers are counted apart.
+/// The kind of node that a data folder belongs to. Brokers and controllers have separate id spaces.
 public enum DataFolderRole: String, Hashable, Sendable {
-    /// A broker, or a node that is its own cluster. Not written: folders had no role before there were others.
+    /// A broker or a standalone node. This is the default, and is not written to the file.
     case broker
-    /// A controller that is no broker.
+    /// A dedicated controller.
     case controller
 }
 
-/// Why a data folder was not taken. The description is one sentence for people; nothing was changed.
+/// Why a data folder was refused. Nothing was changed. The description is one sentence for the operator.
 public enum DataFolderRefusal: Error, Hashable, Sendable {
     case foreignNode(found: NodeID, expected: NodeID)
     case foreignCluster(found: ClusterID, expected: ClusterID)
     case foreignRole(found: DataFolderRole, expected: DataFolderRole)
-    /// A controller's folder has to be given to a cluster first.
+    /// A controller's folder must be formatted with a cluster id first.
     case unformatted
     case unknownVersion(String)
     /// Apache Kafka made it.
     case kafka
-    /// It holds partitions, but does not say whose.
+    /// The folder holds partitions but no `meta.properties`.
     case unidentified(folder: String)
-    /// The file does not read; `key` is what is missing or wrong.
+    /// The file is invalid; `key` is missing or has a wrong value.
     case malformed(key: String)
     case disk(DiskFault)
 }
@@ -69,10 +69,10 @@ extension DataFolderRefusal: CustomStringConvertible {
 }
 
 extension DataFolderIdentity {
-    /// Reads whose folder it is, or makes it this node's when it is new.
+    /// Reads the folder's identity, or writes one for this node if the folder is new.
     ///
     /// - Parameters:
-    ///   - cluster: The cluster it must belong to; nil: any, and a new one for a new folder.
+    ///   - cluster: The cluster that the folder must belong to. nil accepts any, and gives a new folder a random id.
     ///   - entropy: For new ids.
     public init(
         opening disk: any Disk, node: NodeID, role: DataFolderRole = .broker, cluster: ClusterID? = nil,
@@ -88,7 +88,7 @@ extension DataFolderIdentity {
         do throws(DiskFault) { try write(on: disk) } catch { throw .disk(error) }
     }
 
-    /// Whose folder it is; nil for one that is new. Changes nothing.
+    /// Reads and checks the folder's identity without changing anything; nil if the folder is new.
     public static func existing(
         on disk: any Disk, node: NodeID, role: DataFolderRole = .broker
     ) throws(DataFolderRefusal) -> DataFolderIdentity? {
@@ -164,7 +164,7 @@ extension DataFolderIdentity {
         } catch { throw .disk(error) }
     }
 
-    /// After a crash the file is there whole, or the folder is still new.
+    /// Writes the file atomically: after a crash it is either complete or absent.
     private func write(on disk: any Disk) throws(DiskFault) {
         let temporary = Self.file + ".tmp"
         let opened = try disk.open(temporary, .createOrOpen)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Where a node tells people what happens. Made by whoever runs the node; a node itself knows no logging library.
+/// A node's log of events for operators. The host program supplies it, so a node needs no logging library.
 public struct EventLog: Sendable {
     public enum Severity: Sendable {
         case info, notice, warning, error, critical
@@ -8,8 +8,8 @@ public struct EventLog: Sendable {
 
     private let sink: @Sendable (Severity, String, _ limitKey: String?) -> Void
 
-    /// - Parameter sink: Gets a line and, for lines that hostile input or a broken disk could cause by the thousand, a key:
-    ///   of one key at most one line a second is to be written.
+    /// - Parameter sink: Receives each line. Lines that bad input or a broken disk could cause by the thousand come
+    ///   with a key, and the sink should write at most one line per key per second.
     public init(_ sink: @escaping @Sendable (Severity, String, _ limitKey: String?) -> Void) { self.sink = sink }
 
     /// Writes nothing.

@@ -10,9 +10,9 @@ public import StorageEngine
     import Glibc
 #endif
 
-/// The controller of a node that is its own cluster: a quorum of one in the process of its broker.
+/// The controller of a standalone node: a quorum of one in the broker's process.
 ///
-/// It is active when it has been made, and stays it until it goes out of service.
+/// It is active as soon as it is initialized, and stays active until it fails.
 public final class MetadataController: ControllerPort {
     /// More waiting commands than this are refused.
     public static let waitingCommandCountMax = QuorumController.waitingCommandCountMax
@@ -23,12 +23,12 @@ public final class MetadataController: ControllerPort {
     private let peers = NoPeers()
     private var lastNow: Instant
 
-    /// Loads the newest snapshot, takes the lead, and replays the log after it. Waits for the disk.
+    /// Loads the newest snapshot, becomes the leader, and replays the rest of the log. Blocks on the disk.
     ///
     /// - Parameters:
-    ///   - disk: Used by nobody else: the controller takes all of its completions. Its root is the data folder.
+    ///   - disk: Rooted at the data folder. It must not be shared, because the controller takes all its completions.
     ///   - entropy: For topic ids and placement.
-    ///   - now: The monotonic clock, which sessions of brokers are measured by.
+    ///   - now: The monotonic clock, by which broker sessions are measured.
     public init(
         opening disk: any Disk, node: NodeID, settings: BrokerSettings, entropy: Entropy, at wallClock: Timestamp,
         now: Instant = Instant(nanoseconds: 0)
@@ -63,7 +63,7 @@ public final class MetadataController: ControllerPort {
 
     private static func waitForCompletions(of disk: any Disk) throws(MetadataOpenError) {
         guard let descriptor = disk.completionDescriptor else {
-            // Such a disk finishes at once or never.
+            // A disk without a completion descriptor completes at once or never.
             throw .disk(DiskFault(.synchronize, target: QuorumStore.folder, errno: EIO))
         }
         var watched = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
@@ -77,8 +77,8 @@ public final class MetadataController: ControllerPort {
     public var counters: MetadataCounters { quorum.counters }
     public var node: NodeID { quorum.member.id }
     public var settings: BrokerSettings { quorum.settings }
-    /// Set when the log went out of service. From then on every command is refused, because the log may hold what the
-    /// image lacks; only a new start helps.
+    /// Set when the log has failed. Every command is then refused until a restart, because the log may hold records
+    /// that the image lacks.
     public var fault: DiskFault? { quorum.diskFault }
     /// Whether `turn` has something to do besides what the disk will report.
     public var hasWork: Bool { quorum.hasWork }
@@ -91,16 +91,16 @@ public final class MetadataController: ControllerPort {
         _ command: Command, reply: @escaping (Result<Command.Outcome, SubmitRefusal>) -> Void
     ) { quorum.submit(command, reply: reply) }
 
-    /// Does all that can be done without waiting: decides, writes, takes completions, publishes, answers.
+    /// Does all work that needs no waiting: decides, writes, handles completions, publishes and answers.
     ///
-    /// To be called when `hasWork`, at `nextDeadline`, and when the disk has completions.
-    /// - Parameter now: The monotonic clock; nil: as at the last call, so that no session ends.
+    /// Call it when `hasWork` is true, at `nextDeadline`, and when the disk has completions.
+    /// - Parameter now: The monotonic clock. nil reuses the previous value, so that no session expires.
     public func turn(at wallClock: Timestamp, now: Instant? = nil) {
         lastNow = now ?? lastNow
         quorum.turn(at: ControllerTime(now: lastNow, wallClock: wallClock))
     }
 
-    /// Refuses what waits and makes the log durable. Nothing may be called afterwards.
+    /// Refuses pending commands and makes the log durable. Nothing may be called afterwards.
     public func close(at wallClock: Timestamp) throws(MetadataFault) {
         try quorum.close(at: ControllerTime(now: lastNow, wallClock: wallClock))
     }

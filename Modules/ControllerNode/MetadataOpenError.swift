@@ -5,25 +5,25 @@ public import Primitives
 public import RecordBatch
 public import StorageEngine
 
-/// Why the metadata could not be loaded, or what another controller sent could not be taken. Nothing was changed.
+/// Why the metadata could not be loaded from disk or accepted from another controller. Nothing was changed.
 public enum MetadataOpenError: Error, Equatable, Sendable {
     case log(OpenFault)
     case disk(DiskFault)
     /// The folder is not this node's.
     case folder(DataFolderRefusal)
-    /// The log belongs to a quorum of several controllers, which this node cannot be alone.
+    /// The log belongs to a quorum of other or several controllers, so this node cannot run it alone.
     case memberOfQuorum([NodeID])
     /// Bytes inside the log are not what was written.
     case damaged(LogDamage)
-    /// A batch checks, but its records do not read.
+    /// A batch has a valid checksum, but its records cannot be decoded.
     case unreadable(at: Offset, RecordsError)
-    /// A record is of a type or version that this version does not know, or is not a record.
+    /// A record is malformed, or has a type or version that this program does not know.
     case undecodable(at: Offset, DecodeError)
-    /// A record does not follow from those before it.
+    /// A record contradicts the ones before it.
     case contradiction(at: Offset, ReplayError)
-    /// A snapshot does not check, and the log before it is gone.
+    /// A snapshot is corrupt, and the log before it is gone.
     case snapshotDamaged(file: String, DecodeError)
-    /// Term and vote do not check. Replace this controller as after the loss of its disk.
+    /// The file with the term and vote is corrupt. Replace this controller as if its disk were lost.
     case stateDamaged(file: String, DecodeError)
     /// The log begins after the newest snapshot.
     case gap(snapshotEnd: Offset, logStart: Offset)

@@ -24,7 +24,7 @@ struct SnapshotStore {
         try publish(snapshot.position)
     }
 
-    /// The file to write a snapshot to, empty. To be closed by the caller.
+    /// Opens an empty temporary file for a snapshot. The caller must close it.
     func begin(_ position: LogPosition) throws(DiskFault) -> FileID {
         let file = try disk.open(path(position) + Self.temporarySuffix, .createOrOpen)
         do throws(DiskFault) { try disk.truncate(file, to: 0) } catch {
@@ -34,7 +34,7 @@ struct SnapshotStore {
         return file
     }
 
-    /// Makes what was written and synchronized the snapshot, durably, and removes older ones.
+    /// Durably renames the written and synchronized temporary file to the snapshot, and removes older snapshots.
     func publish(_ position: LogPosition) throws(DiskFault) {
         try disk.rename(path(position) + Self.temporarySuffix, to: path(position))
         try disk.synchronizeDirectory(folder)
@@ -46,9 +46,9 @@ struct SnapshotStore {
         disk.exists(path(position)) ? try disk.open(path(position), .read) : nil
     }
 
-    /// The newest snapshot that checks; nil when there is none.
+    /// The newest intact snapshot; nil if there are no snapshots.
     ///
-    /// - Throws: `.snapshotDamaged` when there are some and none of them checks.
+    /// - Throws: `.snapshotDamaged` if there are snapshots but all are corrupt.
     func newest() throws(MetadataOpenError) -> QuorumSnapshot? {
         var damage: MetadataOpenError?
         do throws(DiskFault) {

@@ -6,9 +6,9 @@ internal import WireProtocol
 
 /// Why a command was not carried out. What the command itself refuses is in its outcome.
 public enum SubmitRefusal: Error, Hashable, Sendable {
-    /// The disk has no room for the records. Nothing happened; freeing space heals it.
+    /// The disk has no room for the records. Nothing happened; a retry works once space is freed.
     case diskFull(DiskFault)
-    /// Nobody can decide now: the log is out of service or closed. Nothing happened.
+    /// The metadata log is out of service or closed. Nothing happened.
     case unavailable(DiskFault?)
     /// Too many commands wait. Nothing happened.
     case busy(commandCountMax: Int)
@@ -21,14 +21,14 @@ public enum SubmitRefusal: Error, Hashable, Sendable {
     case outcomeUnknown
     /// The active controller is older and knows no such command. Nothing happened.
     case unknownCommand(String)
-    /// The arguments do not decode, or the answer does not; then it has happened.
+    /// The arguments or the outcome cannot be decoded. In the latter case the command was carried out.
     case undecodable(String)
-    /// The voters are not such that this can be done; one sentence for people. Nothing happened.
+    /// The change is not possible with the current voters; the string says why. Nothing happened.
     case illegalVoterChange(String)
 }
 
 extension SubmitRefusal: CustomStringConvertible {
-    /// One sentence for people.
+    /// One sentence for the user.
     public var description: String {
         switch self {
         case .diskFull(let fault): "the disk of the active controller is full (\(fault.target), errno \(fault.errno))"
@@ -89,7 +89,7 @@ extension SubmitRefusal {
             case .diskFull: .diskFull(fault ?? DiskFault(.write, target: "", errno: 28))
             case .unavailable: .unavailable(fault)
             case .tooLarge: .tooLarge(byteCount: Int(message.byteCount), limit: message.limit)
-            // A reason of a newer controller says nothing about whether it happened.
+            // An unknown reason from a newer controller does not tell whether the command was carried out.
             case .outcomeUnknown, .unspecified: .outcomeUnknown
             case .unknownCommand: .unknownCommand(message.detail)
             case .invalidArguments: .undecodable(message.detail)

@@ -5,14 +5,14 @@ public import Primitives
 public import Transport
 public import WireProtocol
 
-/// A broker's way to the controllers over the network.
+/// A broker's network client for the controller quorum.
 ///
-/// Confined to one loop: every method is called there, and so is everything that is given to it.
+/// Confined to one loop: every method must be called there, and every callback runs there.
 /// - SeeAlso: docs/decisions/0012-controller-quorum.md
 public final class ControllerClient: ControllerPort {
-    /// How long a command may take, waiting for an active controller included.
+    /// How long a command may take, including the wait for an active controller.
     ///
-    /// Shorter than the time that clients wait for an answer, so that they get a sentence.
+    /// It is shorter than the request timeout of clients, so that they get an error message instead of a timeout.
     public static let commandMillisecondsDefault: Int64 = 10_000
 
     private let link: any ControllerLink
@@ -28,13 +28,13 @@ public final class ControllerClient: ControllerPort {
     private var onFirstImage: (() -> Void)?
     private var onForeignCluster: ((RPCError) -> Void)?
 
-    /// Connects to nothing yet. Call it on `loop`.
+    /// Creates the client without connecting. Call it on `loop`.
     ///
     /// - Parameters:
     ///   - bootstrap: `controller.quorum.bootstrap.servers`, at least one.
-    ///   - clusterID: Checked by the controllers; nil: any will do, and `clusterID` tells which it is.
+    ///   - clusterID: The id that the controllers check. If nil, any cluster is accepted and `clusterID` reports it.
     ///   - entropy: For jitter.
-    ///   - report: One sentence about what goes wrong and is tried again.
+    ///   - report: Receives one sentence about each failure that is retried.
     public convenience init(
         bootstrap: [NetworkAddress], node: NodeID, role: NodeRole = .broker, clusterID: ClusterID?, loop: ShardLoop,
         limits: ControllerClientLimits = ControllerClientLimits(), entropy: Entropy,
@@ -47,7 +47,7 @@ public final class ControllerClient: ControllerPort {
         link.client = self
     }
 
-    /// The same over any link, which has to tell this client what happens.
+    /// Creates the client over any link. The link must report its events to this client.
     package init(
         bootstrap: [Controller.ControllerEndpoint], clusterID: ClusterID?, link: any ControllerLink,
         limits: ControllerClientLimits = ControllerClientLimits(), entropy: Entropy,
@@ -59,12 +59,12 @@ public final class ControllerClient: ControllerPort {
             bootstrap: bootstrap, cluster: clusterID, limits: limits, entropy: entropy, at: link.now)
     }
 
-    /// Begins to look for a controller and to follow it.
+    /// Starts looking for a controller and following its metadata.
     ///
     /// - Parameters:
     ///   - onFirstImage: Called once, after the first publication.
-    ///   - onForeignCluster: Called once at most, before any publication, when the controllers belong to another cluster than
-    ///     `clusterID`, with what one of them said. That does not heal, though the client goes on looking.
+    ///   - onForeignCluster: Called at most once, before any publication, with a controller's error if the controllers
+    ///     belong to a cluster other than `clusterID`. The client keeps looking, but waiting will not fix this.
     public func start(
         onFirstImage: @escaping () -> Void = {}, onForeignCluster: @escaping (RPCError) -> Void = { _ in }
     ) {
@@ -92,9 +92,9 @@ public final class ControllerClient: ControllerPort {
     }
 
     /// - Parameters:
-    ///   - validateOnly: Answered as if, nothing is written.
-    ///   - milliseconds: Afterwards the refusal is `.notController` when the command was never handed over, else
-    ///     `.outcomeUnknown`.
+    ///   - validateOnly: Returns the outcome without writing anything.
+    ///   - milliseconds: The timeout. It ends in `.notController` if no controller has accepted the command, and
+    ///     otherwise in `.outcomeUnknown`.
     public func submit<Command: ControllerCommand>(
         _ command: Command, validateOnly: Bool, withinMilliseconds milliseconds: Int64,
         reply: @escaping (Result<Command.Outcome, SubmitRefusal>) -> Void
@@ -121,7 +121,7 @@ public final class ControllerClient: ControllerPort {
         }
     }
 
-    /// How the quorum stands, from the active controller.
+    /// Asks the active controller for the state of the quorum.
     public func quorumInfo(
         withinMilliseconds milliseconds: Int64 = 10_000,
         reply: @escaping (Result<Controller.QuorumInfoResponse, SubmitRefusal>) -> Void
@@ -137,7 +137,8 @@ public final class ControllerClient: ControllerPort {
         }
     }
 
-    /// Changes the quorum: `.addVoter`, `.removeVoter`, `.moveVoter` or `.transferLeadership`. Answered when the change is committed.
+    /// Changes the quorum: `.addVoter`, `.removeVoter`, `.moveVoter` or `.transferLeadership`. Answered
+    /// when the change is committed.
     public func changeQuorum(
         _ request: LeaderRequest, withinMilliseconds milliseconds: Int64 = commandMillisecondsDefault,
         reply: @escaping (Result<Void, SubmitRefusal>) -> Void
@@ -148,13 +149,13 @@ public final class ControllerClient: ControllerPort {
     /// The cluster of the controllers; known with the first image.
     public var clusterID: ClusterID? { core.cluster }
 
-    /// Whether a controller is followed and has said something within the last one and a half seconds.
+    /// Whether the followed controller has been heard from within `limits.silenceMilliseconds`.
     public var isConnected: Bool { core.isConnected(at: link.now) }
-    /// When a controller last said something.
+    /// When a controller was last heard from.
     public var lastContact: Instant? { core.lastContact }
     /// The active controller as far as known, with its endpoint.
     public var activeController: Controller.ControllerEndpoint? { core.leader }
-    /// What is known of the quorum without an active controller: who votes.
+    /// The quorum information that is available without an active controller: the term and the voters.
     public var leaderlessQuorum: Controller.QuorumInfoResponse {
         .with {
             ($0.leader, $0.term) = (.none, core.term)
@@ -166,12 +167,12 @@ public final class ControllerClient: ControllerPort {
             }
         }
     }
-    /// As followed; nil before the first.
+    /// The latest metadata image; nil until the first one arrives.
     public var image: MetadataImage? { core.image }
     /// Offset of the first record that is not in the image.
     public var nextOffset: Offset { core.nextOffset }
 
-    /// Refuses what waits and closes the connections. Nothing may be asked afterwards.
+    /// Fails all pending requests and closes the connections. The client must not be used afterwards.
     public func close() {
         handle(.closed)
         link.close()
@@ -188,7 +189,7 @@ public final class ControllerClient: ControllerPort {
         handle(.requested(request, ticket: lastTicket, deadline: link.now.advanced(byMilliseconds: milliseconds)))
     }
 
-    /// What handlers do meanwhile waits its turn, so that effects happen in the order they were decided.
+    /// Events raised by callbacks are queued, so that effects happen in the order in which they were decided.
     private func handle(_ event: ControllerClientCore.Event) {
         link.preconditionCurrent()
         events.append(event)
@@ -241,7 +242,7 @@ public final class ControllerClient: ControllerPort {
 extension ControllerClient {
     package func timePassed() { handle(.timePassed) }
 
-    /// An item of the stream that is followed.
+    /// Handles an item of the metadata stream.
     package func received(_ payload: Payload, from endpoint: Controller.ControllerEndpoint, stream: UInt64) {
         do throws(DecodeError) {
             let item: Controller.MetadataItem = try payload.decoded()
@@ -263,6 +264,6 @@ extension ControllerClient {
 }
 
 extension Controller.ControllerEndpoint {
-    /// For people.
+    /// The endpoint as shown in messages.
     var place: String { nodeID == .none ? "\(host):\(port)" : "\(nodeID) at \(host):\(port)" }
 }

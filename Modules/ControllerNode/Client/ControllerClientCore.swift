@@ -5,15 +5,15 @@ public import Metadata
 public import Primitives
 public import WireProtocol
 
-/// Bounds and times of a broker's way to the controllers.
+/// Limits and timeouts of a broker's controller client.
 public struct ControllerClientLimits: Equatable, Sendable {
-    /// More requests that wait or are under way are refused.
+    /// Requests that may be waiting or in flight; more are refused.
     public var requestCountMax = 10_000
-    /// Requests under way at once, below the streams of one connection.
+    /// Requests in flight at once. This is below the stream limit of one connection.
     public var inFlightCountMax = 200
-    /// Silence after which a followed controller counts as gone: three of its status items.
+    /// Silence after which the followed controller counts as gone: three status intervals.
     public var silenceMilliseconds: Int64 = 1_500
-    /// Time after which another one is asked when the followed controller knows no active one: it may be cut off from the others.
+    /// How long to follow a controller that knows no active one before trying another. It may be cut off from the rest.
     public var leaderlessMilliseconds: Int64 = 500
     /// First pause after a failure; doubles up to `pauseMillisecondsMax`.
     public var pauseMilliseconds: Int64 = 50
@@ -22,13 +22,13 @@ public struct ControllerClientLimits: Equatable, Sendable {
     public init() {}
 }
 
-/// How a broker finds the active controller, hands requests to it, and follows the committed metadata: events in, effects
-/// out.
+/// The logic by which a broker finds the active controller, sends it requests and follows the committed metadata.
+/// Events go in and effects come out.
 ///
-/// It follows one controller at a time, the active one where it can. Controllers tell it who votes: it looks for them where
-/// they are by now, and goes back to the bootstrap list when none of them answers. A request waits until somebody is known to be active;
-/// it is sent again only when it certainly was not done, and otherwise ends as `.outcomeUnknown`. A command is answered when
-/// the followed image holds what it led to.
+/// It follows one controller at a time, preferably the active one. It learns the voters' current addresses from the
+/// controllers, and falls back to the bootstrap list if none of them answers. A request waits until an active
+/// controller is known. It is resent only if it certainly was not carried out, and otherwise ends as `.outcomeUnknown`.
+/// A command is answered once the local image includes its records.
 public struct ControllerClientCore: Sendable {
     public enum Event: Sendable {
         case timePassed
@@ -36,24 +36,24 @@ public struct ControllerClientCore: Sendable {
         case itemReceived(Controller.MetadataItem, attachment: SharedBytes, stream: UInt64)
         case followEnded(stream: UInt64, error: RPCError? = nil)
         case requested(LeaderRequest, ticket: UInt64, deadline: Instant)
-        /// What came of a `.call`.
+        /// The result of a `.call`.
         case answered(Result<LeaderResponse, RPCError>, call: UInt64)
         case closed
     }
 
     public enum Effect: Sendable {
-        /// Ends the stream before, and opens one under a new number.
+        /// Closes the previous stream and opens one with a new number.
         case follow(Controller.ControllerEndpoint, fromOffset: Offset, stream: UInt64)
         case unfollow
         case call(LeaderRequest, Controller.ControllerEndpoint, call: UInt64, deadline: Instant)
-        /// Nobody waits for the answer any more.
+        /// The answer to this call is no longer needed.
         case cancel(call: UInt64)
         /// Ends a request.
         case answer(Result<LeaderResponse, SubmitRefusal>, ticket: UInt64)
         case publish(MetadataPublication)
-        /// Bytes that a controller sent do not read; the stream was ended.
+        /// A problem to log: a controller sent unusable data, and its stream was closed.
         case report(String)
-        /// Everybody was asked, and who answered belongs to another cluster than this node: waiting helps nobody.
+        /// Every bootstrap address was tried, and those that answered belong to another cluster. Waiting will not help.
         case foreignCluster(RPCError)
     }
 
@@ -61,7 +61,7 @@ public struct ControllerClientCore: Sendable {
         let request: LeaderRequest
         let ticket: UInt64
         let deadline: Instant
-        /// Why a controller has not done it, for the answer if none does.
+        /// A controller's reason for refusing the request, which is returned if the request times out.
         var refusal: SubmitRefusal?
     }
 
@@ -70,7 +70,7 @@ public struct ControllerClientCore: Sendable {
         let callee: Controller.ControllerEndpoint
     }
 
-    /// Done at the controller; the answer waits for the image.
+    /// A request that the controller has carried out. Its answer waits until the local image has caught up.
     private struct Landed: Sendable {
         let response: LeaderResponse
         let waiting: Waiting
@@ -78,41 +78,41 @@ public struct ControllerClientCore: Sendable {
     }
 
     public let limits: ControllerClientLimits
-    /// As followed; nil before the first.
+    /// The latest metadata image; nil until the first one arrives.
     public private(set) var image: MetadataImage?
     public private(set) var nextOffset = Offset.zero
-    /// As given, or that of the first controller that was met.
+    /// The configured cluster id, or else that of the first controller reached.
     public private(set) var cluster: ClusterID?
     /// The active controller as far as known.
     public private(set) var leader: Controller.ControllerEndpoint?
-    /// When a controller last said something.
+    /// When a controller was last heard from.
     public private(set) var lastContact: Instant?
-    /// Highest term heard of; hints of older ones are stale.
+    /// The highest term seen. Leader hints from older terms are ignored.
     public private(set) var term = Term.zero
 
     private let bootstrap: [Controller.ControllerEndpoint]
-    /// As the latest term told them; may be nobody.
+    /// The voters reported in the latest term; may be empty.
     public private(set) var voters: [Controller.ControllerEndpoint] = []
     private var entropy: Entropy
-    /// Whom to follow next when nobody is known to be active.
+    /// The index in `candidates` of the controller to follow next if no active one is known.
     private var candidateNext: Int
     private var followed: Controller.ControllerEndpoint?
-    /// Of the stream that `.follow` opened last.
+    /// The number of the stream that `.follow` opened last.
     public private(set) var streamNumber: UInt64 = 0
     private var heard = Instant(nanoseconds: 0)
     /// Since when the followed controller knows no active one.
     private var leaderlessSince: Instant?
-    /// Streams that ended before a controller of this cluster was met, and what one of another cluster said.
+    /// How many streams ended before a controller of this cluster was reached.
     private var failedFollowCount = 0
     private var foreignAnswer: RPCError?
     private var followAt: Instant?
     private var followPause: Int64
-    /// Did not answer, or knew no active one: not followed again before the instant, lest a controller that others reach and this
-    /// broker does not keeps it from following anybody.
+    /// A controller that did not answer or knew no active one, and until when it is skipped. Otherwise an active
+    /// controller that only this broker cannot reach would keep it from following any other.
     private var avoided: (endpoint: Controller.ControllerEndpoint, until: Instant)?
     private var snapshot: SnapshotAssembly?
     private var waiting: [Waiting] = []
-    /// Not before this instant; set after an attempt that failed.
+    /// After a failed attempt, the earliest time for the next call.
     private var callAt: Instant?
     private var callPause: Int64
     private var called: [UInt64: Called] = [:]
@@ -122,8 +122,8 @@ public struct ControllerClientCore: Sendable {
 
     /// - Parameters:
     ///   - bootstrap: Controllers to ask first, at least one; node ids may be −1.
-    ///   - cluster: nil: the first one that is met.
-    ///   - entropy: For jitter and for who is asked first.
+    ///   - cluster: The expected cluster, or nil to adopt the first one reached.
+    ///   - entropy: For jitter and for choosing the first controller to ask.
     public init(
         bootstrap: [Controller.ControllerEndpoint], cluster: ClusterID? = nil,
         limits: ControllerClientLimits = ControllerClientLimits(), entropy: Entropy, at now: Instant
@@ -149,9 +149,9 @@ public struct ControllerClientCore: Sendable {
         return deadline
     }
 
-    /// Requests that wait, are under way, or wait for the image.
+    /// Requests that wait to be sent, are in flight, or wait for the image.
     public var requestCount: Int { waiting.count + called.count + landed.count }
-    /// Whether a controller is followed and has said something lately.
+    /// Whether the followed controller has been heard from recently.
     public func isConnected(at now: Instant) -> Bool {
         followed != nil && lastContact.map { now < $0.advanced(byMilliseconds: limits.silenceMilliseconds) } ?? false
     }
@@ -186,7 +186,7 @@ public struct ControllerClientCore: Sendable {
         callWaiting(at: now, &effects)
     }
 
-    /// When the followed controller is given up, unless it says something better.
+    /// When to abandon the followed controller if it stays silent or still knows no active one.
     private var followedUntil: Instant {
         let silent = heard.advanced(byMilliseconds: limits.silenceMilliseconds)
         guard let leaderlessSince, candidates.count > 1 else { return silent }
@@ -205,7 +205,8 @@ public struct ControllerClientCore: Sendable {
         landed.removeAll { now >= $0.waiting.deadline }
     }
 
-    /// Half to one and a half of `milliseconds`, so that brokers that lost the same controller do not come back together.
+    /// Half to one and a half of `milliseconds`, so that brokers that lost the same controller do not
+    /// come back together.
     private mutating func jittered(_ milliseconds: Int64) -> Int64 {
         milliseconds / 2 + Int64(entropy.index(below: Int(milliseconds) + 1))
     }
@@ -228,7 +229,7 @@ public struct ControllerClientCore: Sendable {
         effects.append(.follow(target, fromOffset: nextOffset, stream: streamNumber))
     }
 
-    /// They take turns; the one that was left last is passed over.
+    /// The next candidate in rotation, skipping the one that was abandoned last.
     private mutating func nextCandidate(at now: Instant) -> Controller.ControllerEndpoint {
         let known = candidates
         if isAvoided(known[candidateNext % known.count], at: now) { candidateNext += 1 }
@@ -236,7 +237,7 @@ public struct ControllerClientCore: Sendable {
         return known[candidateNext % known.count]
     }
 
-    /// Everybody who may know the active controller: who votes, then what of the bootstrap list is not among them.
+    /// Where to look for the active controller: the voters, then the other bootstrap addresses.
     private var candidates: [Controller.ControllerEndpoint] {
         voters + bootstrap.filter { seed in !voters.contains { $0.isSamePlace(as: seed) } }
     }
@@ -256,8 +257,8 @@ public struct ControllerClientCore: Sendable {
         followPause = min(followPause * 2, limits.pauseMillisecondsMax)
     }
 
-    /// A node that was given the controllers of another cluster would look for its own for ever. One wrong address among
-    /// good ones is passed over.
+    /// Reports a foreign cluster once every bootstrap address has failed, so that a misconfigured node does not search
+    /// forever. One wrong address among good ones is tolerated.
     private mutating func doubtCluster(after error: RPCError?, _ effects: inout [Effect]) {
         guard lastContact == nil else { return }
         failedFollowCount += 1
@@ -295,7 +296,7 @@ public struct ControllerClientCore: Sendable {
         answerLanded(&effects)
     }
 
-    /// The first cluster that is met is this broker's, unless it was told which.
+    /// Whether `text` names this broker's cluster. Without a configured id, the first one seen is adopted.
     private mutating func isOwnCluster(_ text: String) -> Bool {
         guard let met = ClusterID(text) else { return true }
         cluster = cluster ?? met
@@ -306,7 +307,7 @@ public struct ControllerClientCore: Sendable {
         _ hint: Controller.ControllerEndpoint?, term: Term, at now: Instant, _ effects: inout [Effect]
     ) {
         guard term >= self.term else { return }
-        // A controller that knows no leader of the term says nothing against another one that does.
+        // A controller that knows no leader for this term does not override one that does.
         guard hint != nil || term > self.term else { return }
         self.term = term
         if hint != leader {
@@ -409,7 +410,7 @@ public struct ControllerClientCore: Sendable {
         }
     }
 
-    /// What was under way to a controller that is not active any more need not wait for it to say so: it may be frozen.
+    /// Fails the calls to a controller that is no longer active without waiting for its answer, since it may be frozen.
     private mutating func abandonCalls(_ effects: inout [Effect]) {
         guard let leader else { return }
         let stale = called.filter { !$0.value.callee.isSamePlace(as: leader) }.sorted { $0.key < $1.key }

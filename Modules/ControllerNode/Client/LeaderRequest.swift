@@ -3,7 +3,7 @@
 internal import Primitives
 public import WireProtocol
 
-/// What only the active controller answers.
+/// A request that only the active controller serves.
 public enum LeaderRequest: Equatable, Sendable {
     case submit(Controller.SubmitRequest)
     case quorumInfo
@@ -14,7 +14,7 @@ public enum LeaderRequest: Equatable, Sendable {
 }
 
 extension LeaderRequest {
-    /// The answer of one that does not serve it now.
+    /// The response that refuses this request.
     func refused(_ refusal: Controller.Refusal) -> LeaderResponse {
         switch self {
         case .submit: .submit(.with { $0.refusal = refusal })
@@ -38,7 +38,7 @@ public enum LeaderResponse: Equatable, Sendable {
         }
     }
 
-    /// What an image must hold before the answer is given on.
+    /// The offset that the local image must reach before the response is passed to the caller.
     var nextOffset: Offset {
         switch self {
         case .submit(let response): response.nextOffset
@@ -48,20 +48,21 @@ public enum LeaderResponse: Equatable, Sendable {
 }
 
 extension Controller.ControllerEndpoint {
-    /// Whether both lead to the same socket, whoever is thought to listen there.
+    /// Whether both have the same host and port, regardless of node id.
     func isSamePlace(as other: Controller.ControllerEndpoint) -> Bool { host == other.host && port == other.port }
 
-    /// Whether anything can be at this place: the controller of a node that is its own cluster has none.
+    /// Whether the endpoint has an address. The controller of a standalone node has none.
     var isReachable: Bool { !host.isEmpty && port > 0 }
 }
 
 extension Controller.Refusal {
-    /// Whether another controller, or this one later, may well do it: it is not active, starting or stopping, or its disk failed.
+    /// Whether a retry may succeed, later or on another controller: this one is inactive, starting or
+    /// stopping, or its disk failed.
     var isOfThisControllerOnly: Bool { reason == .notController || reason == .unavailable }
 }
 
 extension RPCError {
-    /// Whether the node cannot have begun what was asked.
+    /// Whether the remote node certainly did not start on the request.
     var isCertainlyUndone: Bool {
         switch code {
         case .unavailable, .overloaded, .invalidRequest, .notSupported, .notController, .wrongMagic,

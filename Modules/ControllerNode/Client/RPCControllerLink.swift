@@ -5,12 +5,12 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// The way to the controllers over the framed RPC: a connection to each that was asked.
+/// The link to the controllers over the framed RPC, with one connection to each controller contacted.
 final class RPCControllerLink: ControllerLink {
     private struct Place: Hashable {
         let host: String
         let port: Int32
-        /// Empty before a cluster is known; a connection made then accepts any, and serves no later call.
+        /// Empty until the cluster is known. A connection made before then accepts any cluster and is not reused later.
         let cluster: String
     }
 
@@ -44,7 +44,7 @@ final class RPCControllerLink: ControllerLink {
     func close() {
         timer?.cancel()
         for call in calls.values { call.cancel() }
-        // A client that nobody holds closes its connection.
+        // An `RPCClient` closes its connection when it is released.
         (calls, clients) = ([:], [:])
     }
 

@@ -5,14 +5,14 @@ internal import Metadata
 internal import Primitives
 internal import WireProtocol
 
-/// Commands as they travel: by the name of their type, content and outcome as JSON.
+/// The wire form of commands: identified by name, with arguments and outcome as JSON.
 enum CommandRegistry {
     private static let byName = Dictionary(uniqueKeysWithValues: ControllerCommands.all.map { ($0.name, $0) })
 
-    /// What of a message a command or its outcome may take; the rest is for its name and the like.
+    /// The largest encoded command or outcome. The rest of a message is reserved for the name and other fields.
     static let byteCountMax = RPCLimits().messageBytesMax - (1 << 10)
 
-    /// What a client gives as a quota may be no number that JSON has.
+    /// A client may send a quota that JSON cannot represent as a number.
     private static let infinity = "infinity"
     private static let notANumber = "not a number"
 

@@ -6,7 +6,7 @@ internal import Primitives
 internal import WireProtocol
 
 extension QuorumController {
-    /// Serves what only the active controller serves; another one answers who is.
+    /// Serves a request if this controller is active, and otherwise refuses it and names the active one.
     ///
     /// - Parameter reply: Called once, from `turn` or at once.
     public func serve(_ request: LeaderRequest, reply: @escaping (LeaderResponse) -> Void) {
@@ -41,7 +41,7 @@ extension QuorumController {
         .undecodable("a voter needs a host of 1 to 255 bytes and a port from 1 to 65535")
     }
 
-    /// A key without a directory means whichever disk votes under the id.
+    /// Fills in a missing directory from the voter that has the key's id.
     private func known(_ key: ReplicaKey) -> ReplicaKey {
         key.directory == nil ? voters[key.id]?.key ?? key : key
     }
@@ -93,7 +93,7 @@ extension QuorumController {
 }
 
 extension Voter {
-    /// - Returns: nil where host or port can be none.
+    /// - Returns: nil if the host or port is invalid.
     init?(_ endpoint: Controller.ControllerEndpoint, directory: IncarnationID?) {
         guard let port = UInt16(exactly: endpoint.port), port > 0, (1...255).contains(endpoint.host.utf8.count)
         else { return nil }

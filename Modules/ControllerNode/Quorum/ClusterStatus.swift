@@ -4,21 +4,21 @@ internal import Consensus
 internal import Metadata
 public import Primitives
 
-/// What only the active controller knows of the cluster, for its metrics.
+/// Cluster metrics that only the active controller can report.
 public struct ClusterStatus: Sendable, Equatable {
     public let voters: [VoterStatus]
-    /// Partitions of the whole cluster that nobody leads.
+    /// Partitions in the cluster that have no leader.
     public let offlinePartitionCount: Int
     public let unfencedBrokerCount: Int
     public let fencedBrokerCount: Int
 }
 
-/// How far a voter of the metadata quorum is.
+/// The replication progress of a voter of the metadata quorum.
 public struct VoterStatus: Sendable, Equatable {
     public let id: NodeID
     /// Metadata records that are not on its disk yet.
     public let lagRecordCount: Int64
-    /// Time since its last answer; 0 of the active controller itself.
+    /// Time since its last answer; 0 for the active controller itself.
     public let silentMilliseconds: Int64
 }
 

@@ -3,29 +3,30 @@
 internal import Primitives
 internal import StorageEngine
 
-/// How far the log was durable when this was written last: the file `durable-end` beside it.
+/// The file `durable-end` beside the log, which records up to which offset the log was known to be durable.
 ///
-/// What was written and never synchronized comes back from a power cut in any mixture, also with a later batch whole and an
-/// earlier one torn, which looks like damage. Behind this end it is the mixture, and nobody was told that it is here.
-/// The file follows each synchronize of the log and is not waited for: what it misses is taken for torn when it is damaged.
-/// It has two places, written in turn, as a power cut may tear the one that is being written.
+/// After a power cut, unsynchronized writes may survive in any combination. A torn batch before an
+/// intact one then looks like damage. Beyond the recorded end it is treated as a torn write that was
+/// never acknowledged. The file is updated after each synchronization of the log, but nothing waits for
+/// it, so damage in the part that it does not cover yet also counts as torn. It has two slots that are
+/// written alternately, because a power cut may tear the one being written.
 /// - SeeAlso: docs/formats/metadata.md
 struct DurableEndFile {
     /// "MYDUREND".
     private static let magic: UInt64 = 0x4d59_4455_5245_4e44
     private static let byteCount = 20
-    /// Of the two places, in sectors of their own.
+    /// The byte positions of the two slots, each in its own sector.
     private static let positions = [0, 512]
 
     private let disk: any Disk
     private let file: FileID
-    /// What the file says; nil when it does not check.
+    /// The recorded end; nil if both slots are corrupt.
     private(set) var end: Offset?
-    /// Where `end` stands.
+    /// The index of the slot that holds `end`.
     private var place = 0
     private var ticket: DiskTicket?
 
-    /// Opens the file, or makes one that says 0.
+    /// Opens the file, or creates it with an end of 0.
     init(folder: String, disk: any Disk) throws(DiskFault) {
         self.disk = disk
         let isNew = !disk.exists("\(folder)/durable-end")
@@ -40,10 +41,10 @@ struct DurableEndFile {
         try disk.synchronizeDirectory(folder)
     }
 
-    /// Whether the file says less than that the log is durable up to `end`, and is not on its way to say something else.
+    /// Whether the recorded end is below `end` and no update is in flight.
     func lags(behind end: Offset) -> Bool { ticket == nil && end > self.end ?? .zero }
 
-    /// Begins to make it say `end`.
+    /// Starts recording `end`, without waiting for the disk.
     mutating func follow(_ end: Offset, _ ticket: DiskTicket) throws(DiskFault) {
         place = 1 - place
         try disk.write([Self.encode(end)], to: file, at: Int64(Self.positions[place]))
@@ -51,17 +52,17 @@ struct DurableEndFile {
         disk.submitSynchronize(file, ticket: ticket)
     }
 
-    /// - Throws: What kept the file from becoming durable.
+    /// - Throws: The fault that kept the file from becoming durable.
     mutating func handle(_ completion: DiskCompletion) throws(DiskFault) {
         guard completion.ticket == ticket else { return }
         ticket = nil
         if case .failed(let fault) = completion.outcome { throw fault }
     }
 
-    /// The log is about to be cut to `end`. Waits for the disk.
+    /// Lowers the recorded end before the log is truncated to `end`. Blocks on the disk.
     mutating func lower(to end: Offset) throws(DiskFault) {
         if let known = self.end, known <= end { return }
-        // One after the other: until both say so, the log is not cut.
+        // The slots are written one at a time, and the log is truncated only after both are durable.
         for position in Self.positions {
             try disk.write([Self.encode(end)], to: file, at: Int64(position))
             try disk.synchronize(file)

@@ -13,29 +13,29 @@ struct WaitingCommand {
 /// A command after its decision.
 struct DecidedCommand {
     let records: [MetadataRecord]
-    /// What they lead to, where deciding built it.
+    /// The image after `records`, if the decision has already built it.
     let image: MetadataImage?
     let contact: BrokerContact?
     let answer: CommandAnswer
 }
 
-/// The two ways in which a decided command ends, of which one is taken.
+/// The callbacks of a decided command. Exactly one of them is called.
 struct CommandAnswer {
-    /// With the offset that an image must have reached to hold what the command led to.
+    /// Receives the offset that an image must reach to include the command's records.
     let succeed: (Offset) -> Void
     let refuse: (SubmitRefusal) -> Void
 }
 
-/// Commands that were decided together and wait for the same fact. Flights are answered in the order they left.
+/// Commands that were decided together and wait for the same event. Flights are answered in the order they started.
 struct Flight {
     enum Awaited {
-        /// Their records are committed.
+        /// Waits for the commands' records to be committed.
         case proposal(Proposal)
-        /// This controller still led after they were decided; they wrote nothing.
+        /// The commands wrote nothing, and wait for confirmation that this controller still led after deciding them.
         case confirmation(RaftTicket)
-        /// Nothing any more: their records are committed.
+        /// The records are committed.
         case committed
-        /// Nothing any more: this controller led.
+        /// The leadership is confirmed.
         case confirmed
     }
 
@@ -59,7 +59,7 @@ struct Proposal {
     let recordCount: Int
 }
 
-/// The metadata with everything that was decided, committed or not: only an active controller has it.
+/// The metadata including all decided records, committed or not. Only the active controller has it.
 struct Speculation {
     var image: MetadataImage
     var sessions: BrokerSessions

@@ -5,10 +5,10 @@ internal import Metadata
 internal import Primitives
 internal import RecordBatch
 
-/// Raft entries as the record batches that stand in the log and travel between controllers.
+/// Converts between Raft entries and the record batches that are stored in the log and sent between controllers.
 ///
-/// An entry is one batch: base offset and leader epoch are its base and term. What is no metadata, a new leader or another
-/// quorum, is a control batch of one record, whose key has Kafka's type number (KIP-595, KIP-853).
+/// An entry is one batch, whose base offset and leader epoch are the entry's base and term. A leader change or a voter
+/// set is a control batch of one record, whose key has Kafka's type number (KIP-595, KIP-853).
 /// - SeeAlso: docs/formats/metadata.md
 enum LogEntries {
     private enum ControlType: Int16 {
@@ -44,7 +44,7 @@ enum LogEntries {
         }
     }
 
-    /// The bytes of entries as they stand in the log.
+    /// The bytes of the entries as they are stored in the log.
     static func pieces(of entries: [RaftEntry]) -> [SharedBytes] {
         entries.flatMap { batch(of: $0).pieces(baseOffset: $0.base, leaderEpoch: $0.term.leaderEpoch) }
     }
@@ -62,7 +62,7 @@ enum LogEntries {
         key.writeInt16(0)
         key.writeInt16(type.rawValue)
         var builder = BatchBuilder()
-        // No wall clock: replicas build the same bytes.
+        // The timestamp is fixed, so that all replicas build the same bytes.
         builder.append(timestamp: Timestamp(0), key: key.shared, value: value)
         let plain = builder.build(using: Compressor())
         var header = plain.header
@@ -76,9 +76,9 @@ enum LogEntries {
 
     // MARK: Read
 
-    /// The entries in `bytes`, whole batches that follow one another from `start` on.
+    /// Decodes the entries in `bytes`, which must be whole, contiguous batches from `start` on.
     ///
-    /// - Throws: for bytes that no `pieces` gave, at the offset of the batch.
+    /// - Throws: `MetadataOpenError` with the offset of the first invalid batch.
     static func entries(in bytes: SharedBytes, from start: Offset) throws(MetadataOpenError) -> [RaftEntry] {
         var batches = Batches(bytes)
         var entries: [RaftEntry] = []
@@ -93,7 +93,7 @@ enum LogEntries {
         return entries
     }
 
-    /// Whether an entry that another controller sent can be stored: one whole batch of as many records as it says.
+    /// Whether an entry from another controller can be stored: one intact batch with the stated number of records.
     static func isWhole(_ entry: RaftEntry) -> Bool {
         guard case .records(let payload) = entry.kind else { return entry.end == entry.base.next }
         do throws(DecodeError) {
@@ -167,14 +167,14 @@ enum LogEntries {
 }
 
 extension Term {
-    /// As a batch states it.
+    /// The term as stored in a batch's leader epoch field.
     var leaderEpoch: LeaderEpoch {
         precondition(rawValue <= Int64(Int32.max), "term \(rawValue) does not fit into a leader epoch")
         return LeaderEpoch(Int32(rawValue))
     }
 }
 
-/// Sixteen bytes on the wire, whatever they name.
+/// The wire format uses `TopicID` for every 16-byte id.
 extension TopicID {
     init(_ id: IncarnationID) { self.init(high: id.high, low: id.low) }
 }

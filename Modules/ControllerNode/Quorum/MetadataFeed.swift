@@ -5,11 +5,11 @@ internal import Metadata
 public import Primitives
 public import WireProtocol
 
-/// What one follower of the committed metadata is told next: status, a snapshot where it is too far back, records.
+/// Produces the metadata stream for one follower: status items, a snapshot if it is too far behind, and records.
 public struct MetadataFeed {
-    /// How often a follower hears something when nothing happens.
+    /// The interval of status items.
     public static let statusMilliseconds: Int64 = 500
-    /// Of one item.
+    /// The size limit of one item.
     private let byteCountMax: Int
 
     /// Offset of the first record that the follower lacks.
@@ -18,14 +18,14 @@ public struct MetadataFeed {
     private var toldLeader: NodeID?
     private var toldAt: Instant?
 
-    /// - Parameter byteCountMax: Of one item; a batch of records is never divided.
+    /// - Parameter byteCountMax: The size limit of one item. A record batch is never split to meet it.
     public init(from offset: Offset, byteCountMax: Int = 256 << 10) {
         (position, self.byteCountMax) = (offset, byteCountMax)
     }
 
-    /// The next item; nil when there is nothing to tell before the controller's observers are told or `statusDue` comes.
+    /// The next item, or nil if there is none until the controller notifies its observers or `statusDue` is reached.
     public mutating func next(from controller: QuorumController, at now: Instant) -> Payload? {
-        // Who hears of a term that a crash makes forgotten would believe no leader of the one before it any more.
+        // If a crash lost a term that a follower had seen, the follower would ignore leaders of the previous term.
         guard controller.core.isTermDurable else { return nil }
         if isStatusDue(from: controller, at: now) { return status(of: controller, at: now) }
         if snapshot != nil { return piece() }
@@ -37,13 +37,13 @@ public struct MetadataFeed {
             }
             return Payload(item, attachments: LogEntries.pieces(of: Array(entries)))
         }
-        // A follower that has more than this controller knows to be committed waits for it.
+        // A follower that is ahead of this controller's committed offset waits for it to catch up.
         guard position < controller.recent.start, let made = controller.snapshotForFeed() else { return nil }
         snapshot = (made.position, made.bytes, 0)
         return piece()
     }
 
-    /// When `next` has something to tell although nothing happened.
+    /// When the next periodic status item is due.
     public var statusDue: Instant {
         toldAt?.advanced(byMilliseconds: Self.statusMilliseconds) ?? Instant(nanoseconds: .min)
     }

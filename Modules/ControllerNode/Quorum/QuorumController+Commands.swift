@@ -16,8 +16,8 @@ extension QuorumController {
     }
 
     /// - Parameters:
-    ///   - validateOnly: Answers as if, and writes nothing.
-    ///   - reply: Also given the offset that an image must have reached to hold what the command led to.
+    ///   - validateOnly: Returns the outcome without writing anything.
+    ///   - reply: Also receives the offset that an image must reach to include the command's records.
     public func submit<Command: ControllerCommand>(
         _ command: Command, validateOnly: Bool,
         reply: @escaping (Result<Command.Outcome, SubmitRefusal>, Offset) -> Void
@@ -32,7 +32,7 @@ extension QuorumController {
             WaitingCommand(
                 decide: { state, entropy in
                     let decision = command.decide(on: state, using: &entropy)
-                    // Kept until it is answered, and the image that comes with it is not.
+                    // Captures only the outcome, so that the decision's image is not kept alive until the answer.
                     let outcome = decision.outcome
                     return DecidedCommand(
                         records: validateOnly ? [] : decision.records, image: validateOnly ? nil : decision.image,
@@ -54,7 +54,8 @@ extension QuorumController {
 
     // MARK: Decide
 
-    /// Decides what waits, each command on the image that the ones before it lead to, and proposes all records at once.
+    /// Decides the waiting commands, each on the image that results from the previous ones, and proposes all their
+    /// records together.
     func decideWaiting() {
         guard var draft = ProposalDraft(self) else { return }
         var count = 0
@@ -68,7 +69,7 @@ extension QuorumController {
 
     private func propose(_ draft: ProposalDraft) {
         let batch = LogEntries.batch(of: draft.records, at: time.wallClock, using: compressor)
-        // Whatever becomes of the records: who was heard of is alive.
+        // Brokers that made contact are alive, whether or not the records are committed.
         speculation?.sessions.hear(asIn: draft.sessions)
         if let fault = store.lackOfRoom(for: batch.bytes.count) {
             refuse(draft.answers, .diskFull(fault))
@@ -92,15 +93,15 @@ extension QuorumController {
         }
     }
 
-    /// Another voter may have room. Where none has, the leadership goes round slowly.
+    /// Transfers leadership because the disk is full. If every voter's disk is full, leadership rotates slowly.
     private func leaveToOthers() {
         guard time.now >= leavingNotBefore else { return }
         leavingNotBefore = time.now.advanced(byMilliseconds: Self.leavingMilliseconds)
         transferLeadership(to: nil) { _ in }
     }
 
-    /// Commands that write nothing wait until a majority has confirmed that this controller led when they were decided, so
-    /// that none is answered from a past that others have left.
+    /// Holds commands that write nothing until a majority confirms that this controller still led when they were
+    /// decided, so that none is answered from stale metadata.
     private func confirm(_ draft: ProposalDraft) {
         speculation?.sessions = draft.sessions
         let ticket = nextTicket()
@@ -110,7 +111,7 @@ extension QuorumController {
 
     // MARK: Answer
 
-    /// Answers flights that have nothing to wait for, as long as none before them has.
+    /// Answers the completed flights in order, stopping at the first that still waits.
     func answerLanded() {
         while let first = flights.first, first.hasLanded {
             flights.removeFirst()
@@ -134,7 +135,7 @@ extension QuorumController {
         for command in refused { command.refuse(refusal) }
     }
 
-    /// When the controller goes out of service.
+    /// Fails everything that is pending when the controller goes out of service.
     func refuseAll() {
         let refused = flights
         flights = []
@@ -152,7 +153,7 @@ extension QuorumController {
 
     // MARK: Sessions
 
-    /// Fences brokers that were not heard of for a session, by the clock of this controller alone, or whose process has ended.
+    /// Fences brokers whose process has ended or whose session has expired, measured by this controller's clock alone.
     func expireSessions() {
         guard let speculation, !isFencing, time.now >= fencingNotBefore,
             let due = speculation.sessions.nextDeadline(on: image), due <= time.now
@@ -167,19 +168,20 @@ extension QuorumController {
             if case .success(let fenced) = result, !fenced.isEmpty {
                 counters.fencedBrokerCount += fenced.count
             } else {
-                // The disk is full, say, or the broker's new registration is on its way: at once it would be the same again.
+                // An immediate retry would fail the same way, for example because the disk is full or the broker's new
+                // registration is in flight.
                 fencingNotBefore = time.now.advanced(byMilliseconds: QuorumStore.retryMilliseconds)
             }
         }
     }
 
-    /// The connection over which a broker followed is gone, and perhaps its process.
+    /// Called when a broker's metadata stream is lost. Checks whether the broker's process has ended.
     public func lostConnection(to broker: NodeID, at time: ControllerTime) {
         advance(to: time)
         if isActive, let record = image.broker(broker), !record.isFenced { look(for: record) }
     }
 
-    /// Its session ends where its process has.
+    /// Probes the broker's listener, and ends its session if its process has ended.
     private func look(for broker: BrokerRecord) {
         speculation?.sessions.lookedFor(broker, at: time.now)
         knownDeadline = nil
@@ -192,8 +194,8 @@ extension QuorumController {
 // MARK: Upkeep
 
 extension QuorumController {
-    /// Does what an active controller does unasked: leaders go back to where they are preferred, draining brokers are
-    /// emptied, replicas are evened out, internal topics grow with the cluster.
+    /// Runs the active controller's periodic tasks: electing preferred leaders, emptying draining brokers, balancing
+    /// replicas, and raising the replication factor of internal topics as the cluster grows.
     func runMaintenance() {
         guard isActive, var upkeep, upkeepDeadline <= time.now else { return }
         let settings = settings.overlaid(by: image, for: broker)
@@ -210,12 +212,12 @@ extension QuorumController {
     }
 }
 
-/// Commands decided together, on the metadata with everything decided before.
+/// Commands that are decided together, on the metadata that includes all earlier decisions.
 struct ProposalDraft {
     private(set) var records: [MetadataRecord] = []
     private(set) var answers: [CommandAnswer] = []
     private(set) var sessions: BrokerSessions
-    /// Of the records, roughly.
+    /// The approximate size of the records.
     private(set) var byteCount = 0
     private var recorder: MetadataDeltaRecorder
     private let base: Offset

@@ -6,7 +6,7 @@ internal import Primitives
 internal import Settings
 
 extension QuorumController {
-    /// Steps the consensus and carries out what it decides, in order.
+    /// Passes an event to the Raft core and carries out its effects in order.
     func step(_ event: RaftEvent) {
         var effects: [RaftEffect] = []
         core.step(event, at: time.now, into: &effects)
@@ -46,8 +46,8 @@ extension QuorumController {
         tellObservers()
     }
 
-    /// What was decided and is not committed may still be committed by the next leader, or not. What is committed has happened,
-    /// also behind a confirmation that never came.
+    /// Answers everything that is pending. The next leader may or may not commit uncommitted proposals. Committed ones
+    /// succeed, even if they were queued behind a confirmation that never came.
     private func becomeInactive(leader: NodeID?) {
         speculation = nil
         upkeep = nil
@@ -67,8 +67,8 @@ extension QuorumController {
         tellObservers()
     }
 
-    /// A new cluster agrees on its features before anything else. One that a later version brings waits until somebody asks for
-    /// it: the way back to the former version ends there.
+    /// Finalizes the feature levels of a new cluster before anything else. An existing cluster moves to a newer level
+    /// only on request, because that ends the possibility of a downgrade.
     private func finalizeFeatures() {
         guard image.featureLevel(Features.metadata.name) == 0 else { return }
         submit(UpdateFeatures(Features.supported.map { FeatureUpdate(name: $0.name, level: $0.levelMax) })) { _ in }
@@ -110,7 +110,7 @@ extension QuorumController {
         }
     }
 
-    /// Replays what others decided, and what is in the log from before the start, as one publication.
+    /// Replays entries that another controller decided, or that predate this start, as one publication.
     private func replay(_ entries: [RaftEntry]) {
         guard let last = entries.last, failure == nil else { return }
         var recorder = MetadataDeltaRecorder(from: image)

@@ -5,19 +5,19 @@ public import Primitives
 public import WireProtocol
 
 extension QuorumController {
-    /// Changes the quorum by one voter; a new one has to answer at its address first (KIP-853), and so has one that moves while
-    /// the quorum cannot do without it.
+    /// Changes the quorum by one voter (KIP-853). A new voter must first answer at its address, and so must a moved
+    /// voter that the quorum needs for its majority.
     ///
     /// - Parameters:
-    ///   - validateOnly: Answers whether it could begin, and changes nothing.
-    ///   - reply: Called when the change is committed, or refused. One that was begun and whose leader was lost is
-    ///     `.outcomeUnknown`.
+    ///   - validateOnly: Checks whether the change could begin, and changes nothing.
+    ///   - reply: Called when the change is committed or refused. It gets `.outcomeUnknown` if leadership is lost after
+    ///     the change began.
     public func change(
         _ change: VoterChange, validateOnly: Bool = false, reply: @escaping (Result<Void, SubmitRefusal>) -> Void
     ) {
         if let refusal = refusal(of: change) { return reply(.failure(refusal)) }
         look(for: wanted(by: change)) { [self] absence in
-            // Meanwhile another controller may lead, or the quorum be another one.
+            // The leader or the voter set may have changed during the check.
             if let refusal = absence ?? self.refusal(of: change) { return reply(.failure(refusal)) }
             guard !validateOnly else { return reply(.success(())) }
             begin(reply) { .voterChangeRequested(change, $0) }
@@ -28,8 +28,8 @@ extension QuorumController {
         if let voter { port.look(for: voter, done) } else { done(nil) }
     }
 
-    /// Who must answer at its address before the change. A wrong one of a voter that the others can do without is put right by
-    /// another move; with any other nobody could decide that.
+    /// The voter that must answer at its address before the change, if any. A wrong address can be fixed by another
+    /// move only if the quorum can commit without that voter.
     private func wanted(by change: VoterChange) -> Voter? {
         switch change {
         case .add(let voter), .replace(_, let voter): voter
@@ -38,9 +38,9 @@ extension QuorumController {
         }
     }
 
-    /// Hands the leadership over, so that nobody waits for an election time-out.
+    /// Transfers the leadership, so that the cluster need not wait for an election timeout.
     ///
-    /// - Parameter target: nil takes the voter that is nearest to the end of the log.
+    /// - Parameter target: nil selects the voter with the most of the log.
     public func transferLeadership(
         to target: NodeID?, validateOnly: Bool = false, reply: @escaping (Result<Void, SubmitRefusal>) -> Void
     ) {
@@ -70,13 +70,13 @@ extension QuorumController {
         }
     }
 
-    /// Why this controller does not do its part, in one sentence without its full stop; nil: it does.
+    /// Why this controller is not ready, as one sentence without a full stop; nil if it is ready.
     public var obstacle: String? {
         guard failure == nil else { return "the controller is out of service: see its log" }
         guard leader != nil else { return "no controller is active: a majority of the voters has to run" }
         guard nextOffset >= core.commit else { return "the metadata is behind that of the active controller" }
         let own = member.voter
-        // With '=', because an id may begin with '-'.
+        // The commands use `--directory=ID`, because an id may begin with '-'.
         let command = "myelin cluster controllers"
         guard let known = voters[own.id] else {
             return "this controller has no vote: run '\(command) add \(own.id) \(own.host):\(own.port) "
@@ -88,7 +88,7 @@ extension QuorumController {
             + "'\(command) add \(own.id) \(own.host):\(own.port) --directory=\(member.directory)'"
     }
 
-    /// How the quorum stands, as the active controller sees it; a refusal from any other one.
+    /// The state of the quorum as the active controller sees it. Any other controller returns a refusal.
     public func quorumInfo() -> Controller.QuorumInfoResponse {
         guard isActive else {
             let refusal = SubmitRefusal.notController(leader: leader?.id)

@@ -6,7 +6,7 @@ internal import Primitives
 internal import Settings
 internal import StorageEngine
 
-/// A snapshot of this controller on its way to its disk.
+/// The progress of a snapshot that this controller is writing to its disk.
 enum SnapshotJob {
     case encoding(RaftSnapshot)
     case synchronizing(RaftSnapshot, FileID, DiskTicket)
@@ -19,13 +19,13 @@ struct IncomingSnapshot {
     var written: Int64
 }
 
-/// The newest snapshot while others take it.
+/// The state of sending the newest snapshot to other controllers.
 struct OutgoingSnapshot {
-    /// Between two pieces, at most; then nobody takes it any more.
+    /// After this long without a read, the transfer counts as abandoned.
     static let pauseMilliseconds: Int64 = 5_000
 
     let byteCount: Int64
-    /// The last piece that was read for the first time: who is gone is sent the same one again and again.
+    /// The latest read that was not a repeat. A follower that is gone is sent the same piece again and again.
     let read: SnapshotRead
     let readAt: Instant
 
@@ -33,7 +33,7 @@ struct OutgoingSnapshot {
     var isWhole: Bool { read.position > 0 && read.position + Int64(read.byteCountMax) >= byteCount }
 }
 
-/// A snapshot for those that follow from further back than the recent entries.
+/// A snapshot for followers that are further behind than the recent entries reach.
 enum FeedSnapshot {
     case encoding
     case ready(LogPosition, SharedBytes)
@@ -42,15 +42,15 @@ enum FeedSnapshot {
 extension QuorumController {
     // MARK: Taken here
 
-    /// The image is a value, so encoding it holds nobody up: it is done elsewhere, and the disk synchronizes meanwhile.
+    /// Starts a snapshot if one is due. The image is a value, so it is encoded on another thread without blocking.
     ///
-    /// - Returns: Whether one was begun.
+    /// - Returns: Whether a snapshot was started.
     func snapshotIfDue() -> Bool {
-        // Its sender was replaced, and another leader has sent the entries.
+        // The incoming snapshot is obsolete: a new leader has sent the entries instead.
         if let incoming, nextOffset >= incoming.position.end { endIncoming() }
         guard snapshotJob == nil, incoming == nil, recordCountSinceSnapshot > 0 else { return false }
         let byteCount = store.log.byteCount - byteCountAtSnapshot
-        // The next one takes its place: whoever is slower than that would begin again and again, and never have one.
+        // A new snapshot replaces the one being sent, so a slow follower would restart forever. Postpone it.
         if !isSnapshotOverdue, let outgoing,
             time.now < outgoing.readAt.advanced(byMilliseconds: OutgoingSnapshot.pauseMilliseconds),
             byteCount < outgoing.byteCount
@@ -61,7 +61,7 @@ extension QuorumController {
             isSnapshotOverdue || recordCountSinceSnapshot >= settings[.metadataSnapshotRecords]
                 || byteCount >= Int64(settings[.metadataSnapshotBytes])
         else { return false }
-        // Counts from here in either case: a full disk is not asked again after every command.
+        // Reset even if the snapshot fails, so that a full disk is not retried after every command.
         recordCountSinceSnapshot = 0
         byteCountAtSnapshot = store.log.byteCount
         isSnapshotOverdue = false
@@ -93,9 +93,9 @@ extension QuorumController {
         } catch { abandonSnapshot() }
     }
 
-    /// Goes on with the snapshot that is being written.
+    /// Continues the snapshot that is being written.
     ///
-    /// - Returns: Whether it is in its place now.
+    /// - Returns: Whether the snapshot is now complete and in place.
     func advanceSnapshot(_ completions: [DiskCompletion]) -> Bool {
         guard case .synchronizing(let described, let file, let ticket)? = snapshotJob,
             let completion = completions.first(where: { $0.ticket == ticket })
@@ -136,7 +136,7 @@ extension QuorumController {
             defer { store.disk.close(file) }
             let size = try store.disk.size(of: file)
             guard read.position <= size else { return step(.snapshotRead(read, nil)) }
-            // Who has had all of it and begins again could not use it.
+            // A follower that restarts after receiving the whole snapshot could not use it, so take a new one.
             if read.position == 0, let outgoing, outgoing.isWhole, outgoing.read.snapshot == read.snapshot,
                 outgoing.read.follower == read.follower
             {
@@ -154,7 +154,7 @@ extension QuorumController {
         }
     }
 
-    /// Takes a piece of a snapshot that the leader sends; after the last one the metadata is that snapshot.
+    /// Writes a chunk of a snapshot from the leader. After the last chunk, the snapshot replaces the metadata.
     func write(_ chunk: SnapshotChunk) {
         let position = chunk.snapshot.position
         do throws(DiskFault) {
@@ -202,7 +202,7 @@ extension QuorumController {
             }
             try store.restartLog(at: described.position.end, time.wallClock)
         } catch {
-            // The snapshot or the beginning of the log is in place, and the consensus does not know which.
+            // The installation is partly done, and the Raft core cannot know how far, so the controller must stop.
             switch error {
             case .full(let fault), .failed(let fault): fail(.disk(fault))
             case .tooLarge, .closed: preconditionFailure("installing a snapshot gave \(error)")
@@ -229,7 +229,7 @@ extension QuorumController {
 
     // MARK: For those that follow
 
-    /// A snapshot that the recent entries continue; nil while it is being made, after which observers are told.
+    /// A snapshot that the recent entries follow on from. nil while it is being encoded; observers are notified after.
     func snapshotForFeed() -> (position: LogPosition, bytes: SharedBytes)? {
         switch feedSnapshot {
         case .ready(let position, let bytes)? where position.end >= recent.start: return (position, bytes)

@@ -21,7 +21,7 @@ public struct MetadataPublication: Sendable {
     }
 }
 
-/// What a controller counts.
+/// A controller's counters, for metrics.
 public struct MetadataCounters: Sendable, Equatable {
     public var commandCount = 0
     public var refusedCommandCount = 0
@@ -31,49 +31,49 @@ public struct MetadataCounters: Sendable, Equatable {
     public var snapshotCount = 0
     /// Snapshots that could not be written; the log is kept until one can.
     public var snapshotFaultCount = 0
-    /// Brokers that were fenced because nothing was heard of them.
+    /// Brokers that were fenced because their session expired.
     public var fencedBrokerCount = 0
 }
 
-/// What put a controller out of service. Only a new start helps.
+/// Why a controller is out of service. Only a restart recovers it.
 public enum ControllerFailure: Error, Equatable, Sendable {
     case disk(DiskFault)
-    /// Committed bytes do not read, or contradict what this controller has.
+    /// Committed records cannot be decoded, or contradict this controller's image.
     case metadata(MetadataOpenError)
 }
 
-/// One member of the metadata quorum, of one controller or of several: keeps the log, knows the metadata, and while it is
-/// active decides commands.
+/// One member of the metadata quorum. It keeps the log and the metadata image, and decides commands while it is active.
 ///
-/// Confined to one thread, synchronous, and without a clock, a socket or a thread of its own. `submit` and `receive` queue
-/// or step; `turn` does all that can be done without waiting. A command is decided on all that was decided before it,
-/// committed or not; several proposals may be on their way. It is answered when its records are committed, replayed and
-/// published; one that writes nothing, when a majority has confirmed that this controller still led after it was decided.
+/// It is synchronous, confined to one thread, and has no clock, socket or thread of its own. `submit` queues a command,
+/// `receive` handles a message, and `turn` does all work that needs no waiting. A command is decided on top of all
+/// earlier decisions, committed or not, so several proposals may be in flight. It is answered once its records are
+/// committed, replayed and published. A command that writes nothing is answered once a majority has confirmed that this
+/// controller still led after the decision.
 /// - SeeAlso: docs/decisions/0012-controller-quorum.md
 public final class QuorumController {
     /// More waiting commands than this are refused.
     public static let waitingCommandCountMax = 10_000
-    /// Proposals and confirmations on their way.
+    /// The maximum number of proposals and confirmations in flight.
     static let flightCountMax = 64
-    /// Bytes of records proposed together; a command of its own may have more.
+    /// Bytes of records that are proposed together. A single command may exceed this.
     static let proposalByteCountMax = 2 << 20
-    /// How long an active controller whose disk is full leads on before it gives the leadership away.
+    /// The minimum time that a controller leads before it transfers leadership because its disk is full.
     static let leavingMilliseconds: Int64 = 5_000
-    /// A deadline that is noticed so late says more about this process than about the others.
+    /// A deadline that is noticed this late means that this process was stalled, not that the others were silent.
     static let holdUpMilliseconds: Int64 = 200
     private static let graceMilliseconds: Int64 = 100
     private static let gracePauseMilliseconds: Int64 = 1_000
     private static let fencingTimeoutMilliseconds: Int64 = 500
 
     public let member: QuorumMember
-    /// As given at start.
+    /// The static settings given at start.
     public let settings: BrokerSettings
-    /// Whose dynamic settings count here: its own where the node is a cluster of its own, else a broker of this number is another
-    /// process.
+    /// The broker whose dynamic settings apply here: this node if it is standalone, and otherwise none, because a
+    /// broker with the same id is a different process.
     var broker: NodeID {
         settings[.quorumBootstrapServers] == nil && settings[.quorumVoters] == nil ? member.id : .none
     }
-    /// As of the last publication.
+    /// The image as of the last publication.
     public internal(set) var image: MetadataImage
     /// Offset of the first record that is not in the image.
     public internal(set) var nextOffset: Offset
@@ -81,7 +81,7 @@ public final class QuorumController {
     /// Set when the controller went out of service: nothing more is sent, and every command is refused.
     public internal(set) var failure: ControllerFailure?
 
-    /// Held by whoever made the controller, as it holds the controller.
+    /// Unowned, because the owner of the controller also keeps the port alive.
     unowned let port: any QuorumPort
     var core: RaftCore
     var store: QuorumStore
@@ -94,7 +94,7 @@ public final class QuorumController {
     var waiting: [WaitingCommand] = []
     var flights: [Flight] = []
     var lastTicket = RaftTicket(0)
-    /// What became of the proposal that is being stepped.
+    /// The result of the proposal in the current step.
     var proposed: Result<(base: Offset, end: Offset), RaftRefusal>?
     /// Changes of the quorum, each until it is committed or refused.
     var quorumChanges: [RaftTicket: QuorumChange] = [:]
@@ -106,41 +106,43 @@ public final class QuorumController {
     var outgoing: OutgoingSnapshot?
     var recordCountSinceSnapshot = 0
     var byteCountAtSnapshot: Int64 = 0
-    /// A feature went down: what is written from now on must not stand behind records of the higher level.
+    /// Set when a feature level was lowered, so that records of the higher level leave the log, or when the newest
+    /// snapshot turned out to be unusable.
     var isSnapshotOverdue = false
-    /// As published last.
+    /// The feature levels of the last publication.
     private var featureLevels: [String: Int16] = [:]
     var isFencing = false
     var fencingNotBefore = Instant(nanoseconds: 0)
     var leavingNotBefore = Instant(nanoseconds: 0)
-    /// After this controller was held up, time-outs wait until then for what has come meanwhile and was not read.
+    /// After this process was stalled, timeouts are postponed until this time, so that waiting messages are read first.
     private var graceEnd = Instant(nanoseconds: 0)
     /// Present while this controller is active.
     var upkeep: ControllerUpkeep?
-    /// When the next task is due; a changed interval counts from there.
+    /// When the next maintenance task is due. A changed interval takes effect from then.
     var upkeepDeadline = Instant.distantFuture
     private var subscribers: [(MetadataPublication) -> Void] = []
     private var observers: [() -> Void] = []
-    /// What observers were told last: who is active, and up to where the metadata goes.
+    /// The active controller and the metadata end offset when observers were last notified.
     private var told: (leader: NodeID?, end: Offset) = (nil, .zero)
     private var isTurning = false
-    /// Worked out when it is asked for; nil after each step and turn.
+    /// The cached `nextDeadline`, cleared after each step and turn.
     var knownDeadline: Instant?
 
-    /// A change of the quorum on its way.
+    /// A voter change or leadership transfer in progress.
     struct QuorumChange {
         /// End of its entry; nil before it is in the log, and for a transfer.
         var end: Offset?
         let reply: (Result<Void, SubmitRefusal>) -> Void
     }
 
-    /// Opens the folder of a member: loads the newest snapshot, and what of the log after it is committed, which a member of
-    /// a quorum of one knows by itself once `turn` was called.
+    /// Opens a member's data folder and loads the newest snapshot. The rest of the log is replayed once it is known to
+    /// be committed, which in a quorum of one takes only calls of `turn`.
     ///
     /// - Parameters:
-    ///   - disk: Used by nobody else: the controller takes all of its completions. Its root is the data folder.
-    ///   - voters: The quorum of a folder that says none. nil: this member alone. Empty: nobody, until it is added.
-    ///   - entropy: For topic ids, placement and election time-outs.
+    ///   - disk: Rooted at the data folder. It must not be shared, because the controller takes all its completions.
+    ///   - voters: The voter set to use if the folder has none. nil means this member alone; an empty set means that
+    ///     this member waits to be added.
+    ///   - entropy: For topic ids, placement and election timeouts.
     public init(
         opening disk: any Disk, member: QuorumMember, voters: VoterSet? = nil, settings: BrokerSettings,
         limits: RaftLimits = RaftLimits(), entropy: Entropy, port: any QuorumPort, at time: ControllerTime
@@ -166,10 +168,10 @@ public final class QuorumController {
     // MARK: What others may know
 
     public var term: Term { core.term }
-    /// Whether this controller decides.
+    /// Whether this is the active controller, which decides commands.
     public var isActive: Bool { speculation != nil && failure == nil }
-    /// The active controller as far as known, this one included; nil when this one is out of service: what it knew grows old, and
-    /// who follows it has to find another.
+    /// The active controller as far as known, which may be this one. nil when this controller is out of service,
+    /// because its knowledge goes stale and its followers must find another controller.
     public var leader: Voter? {
         guard failure == nil else { return nil }
         if isActive { return core.voters[member.id] ?? member.voter }
@@ -182,13 +184,13 @@ public final class QuorumController {
     public var logEndOffset: Offset { core.lastPosition.end }
     /// Whether `turn` has something to do besides what the disk will report.
     public var hasWork: Bool { !waiting.isEmpty && flights.count < Self.flightCountMax }
-    /// What the disk said when it put the controller out of service.
+    /// The disk fault that put the controller out of service, if any.
     public var diskFault: DiskFault? {
         guard case .disk(let fault)? = failure else { return nil }
         return fault
     }
     public var raftCounts: RaftCounts { core.counts }
-    /// The disk has no room; writes are tried again until it has.
+    /// Set while the disk is full. Writes are retried until there is room.
     public var fullDisk: DiskFault? { store.full }
 
     /// When `turn` is due without an event.
@@ -219,7 +221,7 @@ public final class QuorumController {
         body(MetadataPublication(image: image, delta: MetadataDelta(), nextOffset: nextOffset, term: term))
     }
 
-    /// Calls `body` after anything that a follower may have to be told: a commit, another leader, a snapshot to send.
+    /// Calls `body` whenever followers may have something new: a commit, a new leader, or a snapshot that is ready.
     public func observe(_ body: @escaping () -> Void) { observers.append(body) }
 
     // MARK: Events
@@ -236,7 +238,7 @@ public final class QuorumController {
         return append.entries.allSatisfy(LogEntries.isWhole)
     }
 
-    /// Nodes that may know a leader, for one that is to be added to a quorum.
+    /// Supplies nodes that may know the leader, for a controller that is to be added to a quorum.
     public func contactsFound(_ nodes: [NodeID], at time: ControllerTime) {
         advance(to: time)
         guard failure == nil else { return }
@@ -250,22 +252,22 @@ public final class QuorumController {
         step(.peerEnded(node))
     }
 
-    /// Does all that can be done without waiting: time-outs, disk, decisions, commits, answers.
+    /// Does all work that needs no waiting: timeouts, disk completions, decisions, commits and answers.
     ///
-    /// To be called at `nextDeadline`, when `hasWork`, after `receive`, and when the disk has completions.
+    /// Call it at `nextDeadline`, when `hasWork` is true, after `receive`, and when the disk has completions.
     public func turn(at time: ControllerTime) {
         precondition(!isTurning, "turn called from a reply or a subscriber")
         isTurning = true
         defer { (isTurning, knownDeadline) = (false, nil) }
         advance(to: time)
-        // A disk that finishes at once has the next step ready when it returns.
+        // A disk that completes synchronously makes more work available at once.
         while failure == nil, work() {}
         if failure != nil { refuseAll() }
         // A message may have committed something before this turn.
         if told != (leader?.id, nextOffset) { tellObservers() }
     }
 
-    /// Refuses what waits and makes the log durable. Nothing may be called afterwards.
+    /// Refuses pending commands and makes the log durable. Nothing may be called afterwards.
     public func close(at time: ControllerTime) throws(MetadataFault) {
         advance(to: time)
         refuseAll()
@@ -277,8 +279,8 @@ public final class QuorumController {
         if let due = knownDeadline, self.time.now.milliseconds(since: due) >= Self.holdUpMilliseconds { wasHeldUp() }
     }
 
-    /// A long decision, or a process that was stopped: the others may have answered all the time. Once in a while only, so that a
-    /// controller that is always late is replaced.
+    /// Grants a grace period after a long decision or a paused process, since the other nodes may have been answering
+    /// all along. It is granted only occasionally, so that a controller that is always late gets replaced.
     private func wasHeldUp() {
         guard time.now >= graceEnd.advanced(byMilliseconds: Self.gracePauseMilliseconds) else { return }
         graceEnd = time.now.advanced(byMilliseconds: Self.graceMilliseconds)

@@ -8,7 +8,7 @@ public import Primitives
 public struct ControllerTime: Sendable {
     /// Monotonic: elections and sessions are measured by it.
     public var now: Instant
-    /// For stamps that people read.
+    /// For timestamps that are shown to people.
     public var wallClock: Timestamp
 
     public init(now: Instant, wallClock: Timestamp) {
@@ -17,29 +17,29 @@ public struct ControllerTime: Sendable {
     }
 }
 
-/// What a `QuorumController` needs of the world besides its disk.
+/// The environment that a `QuorumController` needs besides its disk.
 public protocol QuorumPort: AnyObject {
-    /// Brings a message to `message.to.id`, or loses it.
+    /// Sends a message to `message.to.id`. Delivery is not guaranteed.
     func send(_ message: RaftMessage)
 
-    /// Runs `work` where it holds nobody up, then `done` on the thread of the controller. Where that cannot be, `work` runs
-    /// at once.
+    /// Runs `work` in the background, then `done` on the controller's thread. A port without background
+    /// threads runs both at once.
     func offload(_ work: @escaping @Sendable () -> SharedBytes, _ done: @escaping (SharedBytes) -> Void)
 
-    /// Finds out whether a controller that is to vote, or to move, answers where the others will look for it.
+    /// Checks that a new or moved voter answers at the address where the others will look for it.
     ///
-    /// - Parameter done: Called once, on the thread of the controller: nil when it does, else why nothing is changed.
+    /// - Parameter done: Called once on the controller's thread, with nil if the voter answers, or else the refusal.
     func look(for voter: Voter, _ done: @escaping (SubmitRefusal?) -> Void)
 
-    /// Finds out whether the process of a broker has ended, which is so where its machine says that nobody listens.
+    /// Checks whether a broker's process has ended, which is the case if its host refuses connections to its port.
     ///
-    /// - Parameter done: Called if it has, on the thread of the controller. Who hangs or cannot be reached has not.
+    /// - Parameter done: Called on the controller's thread if so. It is not called for a hung or unreachable broker.
     func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void)
 
-    /// An observer with the address at which it says that it answers; nil where it has not said.
+    /// The observer with the address that it has advertised; nil if it has not advertised one.
     func place(of observer: ReplicaKey) -> Voter?
 
-    /// What each controller that has called understands; empty for a version that does not say.
+    /// The feature ranges supported by each controller that has connected; empty if it reports none.
     var peerFeatures: [NodeID: [FeatureRange]] { get }
 }
 
@@ -48,7 +48,7 @@ extension QuorumPort {
         done(work())
     }
 
-    // Where there are no addresses, nobody is at a wrong one.
+    // A port without addresses has nothing to check.
     public func look(for voter: Voter, _ done: @escaping (SubmitRefusal?) -> Void) { done(nil) }
     public func probeListener(at broker: BrokerRecord, ifEnded done: @escaping () -> Void) {}
     public func place(of observer: ReplicaKey) -> Voter? { nil }
@@ -60,12 +60,12 @@ final class NoPeers: QuorumPort {
     func send(_ message: RaftMessage) { preconditionFailure("a quorum of one sends \(message)") }
 }
 
-/// Who a controller is.
+/// The identity and address of a controller.
 public struct QuorumMember: Sendable {
     public var id: NodeID
-    /// Of its data folder.
+    /// The id of its data folder.
     public var directory: IncarnationID
-    /// Where it answers RPC; empty and 0 for one that never will.
+    /// Its RPC address; an empty host and port 0 for the controller of a standalone node.
     public var host: String
     public var port: UInt16
     /// Brokers of another cluster are refused.

@@ -4,7 +4,7 @@ internal import Consensus
 internal import Metadata
 internal import Primitives
 
-/// The metadata as of one offset, and the quorum as of there: a `.checkpoint` file.
+/// The content of a `.checkpoint` file: the metadata and the voter set at one offset.
 ///
 /// - SeeAlso: docs/formats/metadata.md
 struct QuorumSnapshot {
@@ -13,7 +13,7 @@ struct QuorumSnapshot {
     private static let version: Int16 = 1
     private static let headerByteCount = 20
 
-    /// nil in a file of a version that knew no quorum but that of one node.
+    /// nil for a file in the single-node format, which has no voter set.
     let voters: VoterSet?
     let metadata: MetadataSnapshot
 
@@ -41,7 +41,7 @@ struct QuorumSnapshot {
         return writer.shared
     }
 
-    /// - Throws: for bytes that no `encoded()` gave, of this version or of the one before quorums.
+    /// Decodes this format or the single-node format, which is a bare `MetadataSnapshot`.
     init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let magic: UInt64 = try reader.readInteger()
@@ -77,10 +77,10 @@ struct SnapshotAssembly: Sendable {
 
     var bytes: SharedBytes { writer.shared }
 
-    /// Takes the next piece.
+    /// Adds the next piece.
     ///
     /// - Returns: Whether it was the last one.
-    /// - Throws: when it does not follow, or is more than was announced.
+    /// - Throws: `.undecodable` if the piece is out of order or exceeds the announced size.
     mutating func add(_ piece: SharedBytes, at position: Int64, of total: Int64) throws(MetadataOpenError) -> Bool {
         guard position == Int64(writer.count), total == byteCount, position + Int64(piece.count) <= total else {
             throw .undecodable(at: .zero, DecodeError(.invalidValue(position), at: writer.count))

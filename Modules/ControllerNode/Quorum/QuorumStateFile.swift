@@ -4,7 +4,7 @@ internal import Consensus
 internal import Primitives
 internal import StorageEngine
 
-/// Term and vote of a member on its disk: the file `quorum-state` beside the log.
+/// The file `quorum-state` beside the log, which stores a member's term and vote.
 ///
 /// - SeeAlso: docs/formats/metadata.md
 struct QuorumStateFile {
@@ -20,9 +20,9 @@ struct QuorumStateFile {
         self.disk = disk
     }
 
-    /// nil when there is none: the folder is new, or of a version that knew no quorum but that of one node.
+    /// Returns nil if there is no file, as in a new folder or one in the single-node format.
     ///
-    /// - Throws: `.stateDamaged` for a file that does not check. A vote that is forgotten could be given twice.
+    /// - Throws: `.stateDamaged` for a corrupt file, because a member that forgets its vote could vote twice.
     func read() throws(MetadataOpenError) -> HardState? {
         let bytes: SharedBytes
         do throws(DiskFault) {
@@ -34,7 +34,7 @@ struct QuorumStateFile {
         do throws(DecodeError) { return try Self.decode(bytes) } catch { throw .stateDamaged(file: path, error) }
     }
 
-    /// Replaces the file; after a crash it is the former or this one. Waits for the disk.
+    /// Replaces the file atomically. Blocks on the disk.
     func write(_ state: HardState) throws(DiskFault) {
         let temporary = path + ".tmp"
         let file = try disk.open(temporary, .createOrOpen)

@@ -6,12 +6,12 @@ internal import Primitives
 internal import RecordBatch
 public import StorageEngine
 
-/// The disk of one member of the quorum: its log in the partition folder `__cluster_metadata-0`, its term and vote, its
-/// snapshots.
+/// The storage of one quorum member: its log in the partition folder `__cluster_metadata-0`, its term
+/// and vote, and its snapshots.
 ///
-/// Writes of the consensus are carried out in their order; one synchronize is in flight at a time and covers all that was
-/// written before it began. A full disk delays writes until there is room; any other fault ends the service for good,
-/// because what is on the disk is not known any more.
+/// Raft writes are carried out in order. One synchronization is in flight at a time and covers everything written
+/// before it began. A full disk delays writes until there is room. Any other fault ends the service until a restart,
+/// because the contents of the disk are then unknown.
 struct QuorumStore {
     static let folder = "\(TopicName.clusterMetadata)-0"
     /// The id that Kafka reserves for this topic (KIP-516).
@@ -24,36 +24,37 @@ struct QuorumStore {
     private let stateFile: QuorumStateFile
     private var durableEnd: DurableEndFile
     private(set) var log: PartitionLog
-    /// Not written yet, in order.
+    /// Writes that have not been carried out yet, in order.
     private var pending: [RaftWrite] = []
-    /// Written, with the end of the log that must be durable before they are.
+    /// Writes that are not durable yet, each with the log offset that must become durable.
     private var written: [(number: RaftWriteNumber, end: Offset)] = []
     private var synchronizeTicket: DiskTicket?
     private var lastTicket: UInt64 = 0
-    /// Since the last try to write found no room.
+    /// Set if the last write found the disk full.
     private(set) var full: DiskFault?
     private(set) var retryAt = Instant.distantFuture
-    /// Out of service for good.
+    /// The fault that put the store out of service until a restart.
     private(set) var fault: DiskFault?
 
     // MARK: Open
 
-    /// Writes down which quorum a new folder begins with: a snapshot of nothing. A folder that has begun is left alone.
+    /// Records the initial voters of a new folder as an empty snapshot. A folder that is already in use is left alone.
     static func writeInitialVoters(_ voters: VoterSet, on disk: any Disk) throws(DiskFault) {
         if !disk.exists(folder) {
             try disk.createDirectory(folder)
             try disk.synchronizeDirectory("")
         }
-        // A crash may have come between the folder and what is in it.
+        // A crash may have left the folder empty, so its existence is not enough.
         let hasBegun = try disk.list(folder).contains { $0.hasSuffix(".log") || $0.hasSuffix(".checkpoint") }
         guard !hasBegun else { return }
         let metadata = MetadataSnapshot(image: MetadataImage(), nextOffset: .zero, term: .zero)
         try SnapshotStore(folder: folder, disk: disk).write(QuorumSnapshot(voters: voters, metadata: metadata))
     }
 
-    /// Opens the folder and reads what the member knew.
+    /// Opens the folder and recovers the member's state.
     ///
-    /// - Parameter voters: The quorum where the folder says none: this node alone, or nobody for one that is to be added.
+    /// - Parameter voters: The voter set to use if the folder has none: this node alone, or empty for a
+    ///   node that is to be added.
     static func open(
         _ disk: any Disk, voters: VoterSet, at now: Timestamp
     ) throws(MetadataOpenError) -> (store: QuorumStore, recovery: RaftRecovery, snapshot: QuorumSnapshot?) {
@@ -66,12 +67,12 @@ struct QuorumStore {
             throw .gap(snapshotEnd: position.end, logStart: store.log.logStartOffset)
         }
         if store.log.logEndOffset < position.end {
-            // The crash came between a snapshot from the leader and the new beginning of the log.
+            // A crash came after a snapshot from the leader was installed and before the log was restarted.
             do throws(MetadataFault) { try store.restartLog(at: position.end, now) } catch { throw error.openError }
         } else if position.end > store.log.logStartOffset {
             let term = Term(Int64(store.log.epoch(of: position.end - 1).rawValue))
             if snapshot?.voters == nil {
-                // Snapshots from before there were quorums state the term they were taken in.
+                // A snapshot in the single-node format stores the term it was taken in, not that of its last entry.
                 position = LogPosition(end: position.end, term: term)
             } else if term != position.term {
                 do throws(MetadataFault) { try store.restartLog(at: position.end, now) } catch { throw error.openError }
@@ -94,17 +95,17 @@ struct QuorumStore {
         }
         try Self.cutTornEnd(of: &log, durableEnd.end, on: disk)
         if log.durableOffset < log.logEndOffset {
-            // Consensus counts what is here as durable. Closing waits for the disk, and opening after it costs little.
+            // Raft treats the recovered log as durable. Closing synchronizes it, and reopening is cheap.
             do throws(LogFault) { try log.close(on: disk) } catch { throw MetadataFault(error).openError }
             log = try Self.openLog(disk, at: now)
         }
         self.log = log
     }
 
-    /// A last batch that does not check looks torn, though it was durable and may have been counted for a majority: a voter that
-    /// went on without it could help to elect a leader that lacks it as well.
+    /// Refuses a log that ends before the recorded durable end. A corrupt last batch looks like a torn write, but it
+    /// may have counted toward a majority, and a voter that dropped it could help elect a leader that lacks it too.
     ///
-    /// - Parameter snapshotEnd: All before is in the snapshot.
+    /// - Parameter snapshotEnd: Everything before this offset is in the snapshot.
     private func checkEnd(besides snapshotEnd: Offset) throws(MetadataOpenError) {
         let end = max(log.logEndOffset, snapshotEnd)
         guard let durable = durableEnd.end, durable > end else { return }
@@ -119,10 +120,10 @@ struct QuorumStore {
         } catch { throw .log(error) }
     }
 
-    /// Drops what no synchronize covered from the first batch on that a power cut left torn.
+    /// Truncates the log at the first torn batch, provided that no synchronization had covered it.
     ///
-    /// - Parameter durableEnd: What the file of that name says, which may lag; nil when nobody knows.
-    /// - Throws: `.damaged` for what was durable.
+    /// - Parameter durableEnd: The offset in the file `durable-end`, which may lag; nil if it is unknown.
+    /// - Throws: `.damaged` if the damage is in the part that was durable.
     private static func cutTornEnd(
         of log: inout PartitionLog, _ durableEnd: Offset?, on disk: any Disk
     ) throws(MetadataOpenError) {
@@ -143,7 +144,7 @@ struct QuorumStore {
         configuration.retentionMilliseconds = nil
         configuration.retentionByteCount = nil
         configuration.fileDeleteDelayMilliseconds = 0
-        // `durable-end` tells what was, and what was must not go unnoticed.
+        // `durable-end` tells which part was durable, and a loss in that part must not go unnoticed.
         configuration.cutsLostSectors = false
         return configuration
     }
@@ -178,7 +179,7 @@ struct QuorumStore {
         }
     }
 
-    /// Reads what the way to a batch needs; every other refusal is final.
+    /// Reads cold data into the page cache so that the lookup can be retried. Every other refusal is final.
     private func warm(_ refusal: ReadRefusal) throws(MetadataOpenError) {
         switch refusal {
         case .cold(let file, let position, let byteCount):
@@ -197,13 +198,13 @@ struct QuorumStore {
 // MARK: Write
 
 extension QuorumStore {
-    /// Takes a write of the consensus; `advance` carries it out.
+    /// Queues a Raft write; `advance` carries it out.
     mutating func write(_ write: RaftWrite) { pending.append(write) }
 
-    /// Does what can be done without waiting.
+    /// Does all work that needs no waiting.
     ///
-    /// - Returns: The last write that became durable, if one did, and whether a synchronize was begun, which a disk that
-    ///   finishes at once has ended by now.
+    /// - Returns: The last write that became durable, if any, and whether a synchronization was submitted. On a
+    ///   synchronous disk its completion is then already available.
     mutating func advance(
         _ completions: [DiskCompletion], at now: Instant, _ wallClock: Timestamp
     ) -> (durable: RaftWriteNumber?, didSubmit: Bool) {
@@ -259,7 +260,7 @@ extension QuorumStore {
             do throws(DiskFault) { try durableEnd.lower(to: end) } catch { throw MetadataFault(error) }
             do throws(LogFault) { try log.truncateDiscarding(from: end, on: disk) } catch { throw MetadataFault(error) }
         }
-        // What an attempt that met a full disk has written is there already.
+        // Skips entries that an earlier attempt appended before the disk filled up.
         for entry in write.entries where entry.base >= log.logEndOffset { try append(entry, wallClock) }
         do throws(LogFault) { try log.writeStaged(on: disk) } catch { throw MetadataFault(error) }
         if let state = write.hardState {
@@ -311,7 +312,7 @@ extension QuorumStore {
         return DiskTicket(lastTicket)
     }
 
-    /// What stands against writing `byteCount` more; nil when there is room for it, reserved or free.
+    /// The fault that writing `byteCount` more bytes would cause; nil if there is enough free or preallocated space.
     func lackOfRoom(for byteCount: Int) -> DiskFault? {
         do throws(DiskFault) {
             guard try disk.freeByteCount() < Int64(byteCount) + (1 << 20) else { return nil }
@@ -322,7 +323,7 @@ extension QuorumStore {
             let reserved = try disk.size(of: file) - active.byteCount
             return reserved >= Int64(byteCount) ? nil : DiskFault(.allocate, target: path, errno: 28)
         } catch {
-            // Not knowing is no reason to refuse: the write itself will tell.
+            // If the free space is unknown, let the write itself find out.
             return nil
         }
     }
@@ -331,7 +332,7 @@ extension QuorumStore {
 // MARK: Maintenance
 
 extension QuorumStore {
-    /// A snapshot up to `offset` is durable: the log before it may go.
+    /// Drops the log before `offset`, once a snapshot up to that offset is durable.
     mutating func dropPrefix(before offset: Offset, at now: Timestamp) throws(MetadataFault) {
         do throws(LogFault) {
             try log.advanceLogStart(to: offset, at: now, on: disk)
@@ -345,9 +346,10 @@ extension QuorumStore {
         disk.flushSubmissions()
     }
 
-    /// Begins the log anew, empty, at `offset`: a snapshot has taken its place and is durable.
+    /// Restarts the log empty at `offset`, after a durable snapshot has replaced it.
     ///
-    /// After a crash in the middle it is shorter than the snapshot, or has another term there, and `open` ends the work.
+    /// A crash in the middle leaves a log that is shorter than the snapshot or has another term at its position. `open`
+    /// detects both and finishes the restart.
     mutating func restartLog(at offset: Offset, _ now: Timestamp) throws(MetadataFault) {
         do throws(LogFault) { try log.close(on: disk) } catch { throw MetadataFault(error) }
         synchronizeTicket = nil
@@ -360,7 +362,7 @@ extension QuorumStore {
             }
             let checkpoint = "\(Self.folder)/checkpoint"
             if disk.exists(checkpoint) { try disk.remove(checkpoint) }
-            // From the end on, so that what is left is the beginning of the log at any moment.
+            // Removes the newest files first, so that what remains is always a prefix of the log.
             for name in names.sorted(by: >) { try disk.remove("\(Self.folder)/\(name)") }
             let path = "\(Self.folder)/\(SnapshotStore.digits(offset.rawValue, count: 20)).log"
             disk.close(try disk.open(path, .createNew))
@@ -375,7 +377,7 @@ extension QuorumStore {
         precondition(log.logEndOffset == offset, "a log begun at \(offset) ends at \(log.logEndOffset)")
     }
 
-    /// Carries out what waits and makes everything durable. Nothing may be called afterwards.
+    /// Carries out the pending writes and makes everything durable. Nothing may be called afterwards.
     mutating func close(at now: Instant, _ wallClock: Timestamp) throws(MetadataFault) {
         if fault == nil { writePending(at: now, wallClock) }
         do throws(LogFault) { try log.close(on: disk) } catch { throw MetadataFault(error) }
@@ -383,9 +385,9 @@ extension QuorumStore {
     }
 }
 
-/// The world in the way of the metadata log.
+/// Why a write to the metadata log failed.
 public enum MetadataFault: Error, Hashable, Sendable {
-    /// No room. Nothing was written; freeing space heals it.
+    /// The disk is full. Nothing was written, and writing works again once space is freed.
     case full(DiskFault)
     /// The log is out of service until the process starts again.
     case failed(DiskFault)

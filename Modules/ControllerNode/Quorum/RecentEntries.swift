@@ -3,7 +3,7 @@
 internal import Consensus
 internal import Primitives
 
-/// The last committed entries, for whoever follows and is only a little behind.
+/// The most recent committed entries, kept for followers that are only slightly behind.
 struct RecentEntries {
     private static let byteCountMax = 8 << 20
 
@@ -21,7 +21,7 @@ struct RecentEntries {
         byteCount += entry.byteCount
         end = entry.end
         guard byteCount > Self.byteCountMax else { return }
-        // A quarter at once, so that moving the rest costs little for each.
+        // Drops a quarter at once, to amortize the cost of moving the remaining entries.
         var count = 0
         while byteCount > Self.byteCountMax / 4 * 3, count < entries.count {
             byteCount -= entries[count].byteCount
@@ -31,8 +31,8 @@ struct RecentEntries {
         start = entries.first?.base ?? end
     }
 
-    /// Entries from `offset` on, at most `byteCountMax` bytes and at least one; nil when they are gone or no entry begins
-    /// there.
+    /// Entries from `offset` on, at most `byteCountMax` bytes and at least one; nil when they are gone
+    /// or no entry begins there.
     func entries(from offset: Offset, byteCountMax: Int) -> ArraySlice<RaftEntry>? {
         guard offset >= start, offset <= end else { return nil }
         var low = 0

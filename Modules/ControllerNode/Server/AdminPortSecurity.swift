@@ -4,7 +4,7 @@ public import Settings
 public import Transport
 
 extension TLSContext {
-    /// What the port for metrics and health proves itself by; nil where it speaks plaintext: `myelin.admin.tls`.
+    /// The TLS context of the metrics and health port; nil unless `myelin.admin.tls` is set.
     public static func ofAdminPort(_ settings: BrokerSettings) throws(TLSFault) -> TLSContext? {
         guard settings[.adminEncrypted] else { return nil }
         var files = TLSSettings(settings)

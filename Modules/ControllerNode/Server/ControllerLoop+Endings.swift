@@ -6,7 +6,7 @@ internal import Settings
 internal import Transport
 internal import WireProtocol
 
-/// Processes that have ended are not waited for.
+/// Detects nodes whose process has ended, so that the cluster need not wait for their timeouts.
 ///
 /// - SeeAlso: docs/decisions/0024-ended-processes.md
 extension ControllerLoop {
@@ -16,7 +16,7 @@ extension ControllerLoop {
             at: NetworkAddress(host: endpoint.host, port: Int(endpoint.port)), of: "broker \(broker.id)", ifEnded: done)
     }
 
-    /// The stream over which it followed has ended.
+    /// Called when a broker's metadata stream has ended.
     func lostConnection(toBroker broker: NodeID) {
         guard isServing else { return }
         controller.lostConnection(to: broker, at: time)
@@ -28,11 +28,11 @@ extension ControllerLoop {
             controller.peerEnded(peer, at: time)
         }
         probeListener(at: endpoint.address, of: "controller \(peer)", ifEnded: done)
-        // Nothing else would look for it again.
+        // Probe a second time, because nothing else would probe this controller again.
         probeListener(at: endpoint.address, of: "controller \(peer)", afterMilliseconds: 200, ifEnded: done)
     }
 
-    /// - Parameter milliseconds: The system closes what a process had open one after the other.
+    /// - Parameter milliseconds: A delay, because the system closes the sockets of an ended process one by one.
     private func probeListener(
         at address: NetworkAddress, of node: String, afterMilliseconds milliseconds: Int64 = 20,
         ifEnded done: @escaping () -> Void

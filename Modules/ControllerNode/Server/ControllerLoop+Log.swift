@@ -3,7 +3,7 @@
 internal import Metadata
 internal import Primitives
 
-/// What an operator looks for in the log after a failure.
+/// Logs the changes that an operator looks for after a failure.
 extension ControllerLoop {
     func logLeadership() {
         guard controller.isActive != wasActive else { return }
@@ -12,14 +12,15 @@ extension ControllerLoop {
         log.notice("controller \(node) \(news)")
     }
 
-    /// The active one tells it, of all controllers.
+    /// Logs changes of broker state. Only the active controller does so.
     func logBrokers(_ publication: MetadataPublication) {
         let last = loggedEnd
         loggedEnd = publication.nextOffset
         guard controller?.isActive == true else { return }
         for id in publication.delta.brokers {
             let broker = publication.image.broker(id)
-            // One that has just registered is fenced until it has caught up, which is no news. Its epoch is the offset of that.
+            // Skip a newly registered broker, which is always fenced until it has caught up. A broker's epoch is the
+            // offset of its registration.
             if let broker, broker.isFenced, broker.epoch.rawValue >= last.rawValue { continue }
             log.notice("broker \(id) \(Self.status(of: broker))")
         }

@@ -16,12 +16,12 @@ internal import WireProtocol
     import Dispatch
 #endif
 
-/// A controller on its loop: gives the quorum member a clock, a disk that wakes it, peers and followers.
+/// Runs a quorum member on an event loop, and connects it to a clock, the disk, its peers and its followers.
 ///
-/// Confined to `loop`; the calls that others answer hop there.
+/// Confined to `loop`. Calls that arrive on other loops are forwarded there.
 final class ControllerLoop: QuorumPort, @unchecked Sendable {
-    // Proof of @unchecked: the `let`s that others read are Sendable; everything else is touched on `loop`, which the
-    // entries check.
+    // Proof of @unchecked: the constants that other threads read are Sendable. Everything else is used only on `loop`,
+    // which the entry points check.
     let loop: ShardLoop
     let log: EventLog
     private let identity: DataFolderIdentity
@@ -29,7 +29,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     private(set) var controller: QuorumController! = nil
     private var own: Controller.ControllerEndpoint
     private var peers: [NodeID: PeerLink] = [:]
-    /// Where controllers answer that are in no quorum that this one knows.
+    /// Addresses of controllers that are not in this controller's voter set.
     private var learned: [NodeID: Controller.ControllerEndpoint] = [:]
     private(set) var peerFeatures: [NodeID: [FeatureRange]] = [:]
     private let bootstrap: [Controller.ControllerEndpoint]
@@ -42,13 +42,13 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     private var isTurnScheduled = false
     private var isClosed = false
     private var hasReportedFailure = false
-    /// As logged last.
+    /// Whether this controller was active when that was last logged.
     var wasActive = false
-    /// Up to where the log knows the metadata.
+    /// The metadata offset up to which broker changes have been logged.
     var loggedEnd = Offset.zero
     private let worker = DispatchQueue(label: "myelin.controller.snapshots")
 
-    /// Who sends us messages under an id.
+    /// The process that sends Raft messages under a node id.
     private struct RaftSender {
         var directory: TopicID
         var incarnation: TopicID
@@ -71,7 +71,8 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
 
     var node: NodeID { identity.node }
 
-    /// How long another controller may take to say who it is; one that is to vote has longer, because somebody waits for it.
+    /// How long another controller may take to identify itself. A new voter gets longer, because an
+    /// operator is waiting for the result.
     private static let lookMilliseconds: Int64 = 1_000
     private static let newcomerMilliseconds: Int64 = 3_000
 
@@ -91,7 +92,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         .node(identity.node, role: .controller, clusterID: identity.clusterID.text, wants: .controller)
     }
 
-    /// The listener is there before the folder is opened, and for a while after it was closed.
+    /// The listener exists before the folder is opened and for a while after it is closed.
     var isServing: Bool { controller != nil && !isClosed }
 
     var time: ControllerTime { ControllerTime(now: loop.now, wallClock: loop.wallClock) }
@@ -118,7 +119,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
 
     // MARK: Rounds
 
-    /// One turn for everything that happens before the loop gets to it.
+    /// Schedules one turn for all events that arrive before the loop runs it.
     func scheduleTurn() {
         guard !isTurnScheduled else { return }
         isTurnScheduled = true
@@ -150,7 +151,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         }
     }
 
-    /// Ends everything but the listener. Call it on the loop.
+    /// Closes everything except the listener. Call it on the loop.
     func close() {
         guard isServing else { return }
         isClosed = true
@@ -187,7 +188,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         let verdict =
             isMove ? "voter \(voter.id) is not moved to \(endpoint.place)" : "controller \(endpoint.place) gets no vote"
         introduce(to: voter.key, at: endpoint, withinMilliseconds: Self.newcomerMilliseconds) { [self] error in
-            // The one that moves may be this very process, which does not talk to itself.
+            // The voter that moves may be this process, which refuses calls from itself.
             let isHere = voter.id == node && error?.code == .alreadyExists
             let reason = isHere ? nil : error.map { "\(verdict): \($0.message)" }
             done(reason.map(SubmitRefusal.illegalVoterChange))
@@ -217,8 +218,8 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         return link
     }
 
-    /// A controller that knows of no active one asks around, again and again: it may be added at any time, or may have been removed
-    /// while it was away.
+    /// While no active controller is known, asks the bootstrap addresses in turn, once a second. This controller may be
+    /// added at any time, or may have been removed while it was down.
     private func lookForLeader() {
         guard !isClosed else { return }
         loop.schedule(afterMilliseconds: 1_000) { [weak self] in self?.lookForLeader() }
@@ -246,10 +247,10 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         turn()
     }
 
-    /// Asks who answers where the quorum expects this controller. Call it on the loop.
+    /// Checks whether another process answers at this controller's address in the voter set. Call it on the loop.
     ///
-    /// - Parameter done: Gets the refusal of another process that runs on the folder which this one's is a copy of; nil when
-    ///   nobody answers, somebody else, or this process itself.
+    /// - Parameter done: Receives the refusal of a process that runs on a copy of this data folder. It receives nil if
+    ///   there is no answer, or if an unrelated node or this process itself answers.
     func lookForOriginal(done: @escaping (RPCError?) -> Void) {
         guard let expected = controller.voters[identity.node].map(Controller.ControllerEndpoint.init),
             expected.isReachable
@@ -260,9 +261,10 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         }
     }
 
-    /// Opens a stream to another controller, as for the consensus, and ends it at once.
+    /// Opens a Raft stream to another controller and closes it at once.
     ///
-    /// - Parameter done: Gets why whoever is at `endpoint` is not `recipient`, or takes no messages from here; else nil.
+    /// - Parameter done: Receives an error if the node at `endpoint` is not `recipient` or does not accept this
+    ///   controller's messages, and otherwise nil.
     private func introduce(
         to recipient: ReplicaKey, at endpoint: Controller.ControllerEndpoint, withinMilliseconds milliseconds: Int64,
         done: @escaping (RPCError?) -> Void
@@ -278,7 +280,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
             Controller.raft, Payload(introduction), deadlineMilliseconds: milliseconds
         ) { event in
             guard case .ended(let result) = event else { return }
-            // The client is kept as long as it is asked.
+            // Keeps the client alive until the call has ended.
             withExtendedLifetime(client) {}
             if case .failure(let error) = result { done(error) } else { done(nil) }
         }
@@ -287,7 +289,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
 
     // MARK: Messages
 
-    /// Why a controller that opens a stream to this one is sent away; nil: it is taken.
+    /// Why a Raft stream from another controller is refused; nil if it is accepted.
     func refusal(of request: Controller.RaftRequest, from peer: Hello) -> RPCError? {
         guard peer.role == .controller else {
             return RPCError(.unauthorized, "only controllers take part in the quorum, and this is a \(peer.role)")
@@ -325,8 +327,8 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         return clockRefusal(of: request, from: peer.nodeID)
     }
 
-    /// Of two controllers whose clocks are far apart one would refuse the brokers that the other took. Both send each other
-    /// away; the majority agrees about the time, so the one that is wrong stays out until its clock is set.
+    /// Refuses a controller whose clock is too far from this one's, because the two would accept different brokers. The
+    /// refusal is mutual. The majority agrees on the time, so the wrong one stays out until its clock is set.
     private func clockRefusal(of request: Controller.RaftRequest, from peer: NodeID) -> RPCError? {
         guard request.wallClock != Timestamp(0),
             let skew = ClockSkew(of: request.wallClock, from: loop.wallClock, beyond: clockSkewMillisecondsMax)
@@ -348,7 +350,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         }
     }
 
-    /// - Returns: Why the stream that it came over is to be opened anew; nil while it is good.
+    /// - Returns: An error if the message's stream must be reopened, and otherwise nil.
     func receive(_ bytes: SharedBytes, _ incarnation: TopicID, from peer: NodeID) -> RPCError? {
         guard isServing else { return nil }
         guard senders[peer]?.incarnation == incarnation else {
@@ -389,7 +391,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         for follower in followers.values { follower.pump() }
     }
 
-    /// Keeps those that follow from taking silence for absence.
+    /// Sends periodic status items, so that followers do not mistake an idle controller for a dead one.
     func tellStatusForever() {
         guard !isClosed else { return }
         pumpFollowers()
@@ -398,7 +400,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
     }
 }
 
-/// One follower of the metadata at its call. Confined to the loop of the controller.
+/// The metadata stream to one follower. Confined to the controller's loop.
 final class FollowerStream: @unchecked Sendable {
     // Proof of @unchecked: handed to the loop of the controller when made, and touched there only.
     private let call: RPCCall
@@ -413,7 +415,7 @@ final class FollowerStream: @unchecked Sendable {
         feed = MetadataFeed(from: offset)
     }
 
-    /// Sends what there is, one item at a time.
+    /// Sends the available items, one at a time.
     func pump() {
         guard !isSending, !isOver, let item = feed.next(from: member.controller, at: member.loop.now) else { return }
         isSending = true

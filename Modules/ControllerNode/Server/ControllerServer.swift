@@ -9,7 +9,7 @@ public import StorageEngine
 public import Transport
 internal import WireProtocol
 
-/// Why a controller did not start. The description is one sentence for people; nothing was changed.
+/// Why a controller did not start. Nothing was changed. The description is one sentence for the operator.
 public enum ControllerStartFailure: Error, Sendable {
     case folderUnusable(path: String, DiskFault)
     case folderInUse(path: String, processID: Int32?)
@@ -41,7 +41,7 @@ extension ControllerStartFailure: CustomStringConvertible {
 
 /// A controller process: its folder, its listener and its part of the quorum.
 public final class ControllerServer: Sendable {
-    /// Where it answers RPC.
+    /// The address of the RPC listener.
     public let address: NetworkAddress
     /// How its disk is used: `io_uring` or `threads`.
     public let diskMechanism: String
@@ -57,9 +57,9 @@ public final class ControllerServer: Sendable {
         self.lock = lock
     }
 
-    /// Gives a new folder to a controller of a cluster. One that is this controller's already is left as it is.
+    /// Formats a new folder for a controller of a cluster. A folder that already belongs to it is left unchanged.
     ///
-    /// - Throws: `ControllerStartFailure`, for a folder of somebody else or one that cannot be written.
+    /// - Throws: `ControllerStartFailure` if the folder belongs to another node or cannot be written.
     public static func format(dataDirectory path: String, clusterID: ClusterID, node: NodeID) throws {
         let disk = try disk(path, .threads)
         let lock = try lock(path)
@@ -94,7 +94,7 @@ public final class ControllerServer: Sendable {
             identity: folder, own: own, bootstrap: settings.bootstrapEndpoints,
             clockSkewMillisecondsMax: Int64(settings[.clockSkewMillisecondsMax]), incarnation: .random(using: &entropy),
             loop: loop, log: log)
-        // Before the folder is opened, so that a port that is taken leaves everything as it was.
+        // Listen before opening the folder, so that nothing is changed if the port is in use.
         let server = try await listen(settings, own, member, folder, on: group, security)
         do {
             try await open(disk, member, settings, path, entropy: entropy.split())
@@ -112,7 +112,7 @@ public final class ControllerServer: Sendable {
         return ControllerServer(server: server, member: member, lock: lock, diskMechanism: mechanism)
     }
 
-    /// Whether it knows who is active, has what that one was known to have committed, and votes if its id does.
+    /// Whether this controller knows the active controller, has caught up, and is a voter.
     public var isReady: Bool {
         get async { await obstacle == nil }
     }
@@ -122,7 +122,7 @@ public final class ControllerServer: Sendable {
         get async { await onLoop { $0.controller.obstacle } }
     }
 
-    /// How it stands, for logs and health checks.
+    /// The controller's state, for logs and health checks.
     public var status: ControllerStatus {
         get async {
             await onLoop { member in
@@ -244,7 +244,7 @@ public final class ControllerServer: Sendable {
     }
 }
 
-/// How a controller stands.
+/// The state of a controller, for logs and health checks.
 public struct ControllerStatus: Sendable {
     public let isActive: Bool
     /// The active controller as far as known.
@@ -260,7 +260,7 @@ public struct ControllerStatus: Sendable {
 }
 
 extension BrokerSettings {
-    /// Where others reach the controller: what the list of the first voters says, unless it has another host by now.
+    /// The controller's advertised address: its entry in the initial voter list, unless it now advertises another host.
     fileprivate func ownEndpoint(of node: NodeID) -> Controller.ControllerEndpoint {
         let first = self[.quorumVoters]?.voters.first { $0.id == node }?.endpoint
         let advertised = self[.rpcAdvertisedHost]
@@ -277,7 +277,7 @@ extension BrokerSettings {
         }
     }
 
-    /// Nobody where the setting is absent: this controller is to be added to a quorum.
+    /// The initial voters; empty if the setting is absent, because this controller is to be added to a quorum.
     fileprivate var initialVoters: VoterSet {
         VoterSet(
             (self[.quorumVoters]?.voters ?? []).map {

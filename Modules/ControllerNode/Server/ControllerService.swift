@@ -90,7 +90,7 @@ extension ControllerLoop {
         } catch { call.refuseUndecodable(Controller.RaftRequest.name, error) }
     }
 
-    /// In order of the calls, at once where this is the loop of the controller.
+    /// Runs `work` on the controller's loop, in call order, and at once if this is that loop.
     private func onLoop(_ work: @escaping @Sendable (ControllerLoop) -> Void) {
         if loop.isCurrent { work(self) } else { loop.execute { [self] in work(self) } }
     }

@@ -4,18 +4,18 @@ public import ClusterSecurity
 public import Settings
 public import Transport
 
-/// How a node proves itself to others over RPC, and whom it serves there: `myelin.rpc.tls`.
+/// How a node authenticates itself over RPC, and which callers it accepts (`myelin.rpc.tls`).
 public struct NodeSecurity: Sendable {
-    /// For the loops of the process.
+    /// The credentials for the process's outgoing connections.
     public let credentials: RPCCredentials
-    /// For its RPC port.
+    /// The security of its RPC listener.
     public let server: RPCServerSecurity
 
-    /// Reads the files of TLS where it is spoken.
+    /// Reads the TLS files if RPC uses TLS.
     ///
     /// - Parameters:
-    ///   - role: What the process is; its certificate has to say so.
-    ///   - log: Told of new certificates, and of callers that are refused.
+    ///   - role: The role of this process, which its certificate must name.
+    ///   - log: Receives certificate reloads and refused callers.
     /// - Throws: `TLSFault`, `ForeignCertificate`.
     public init(_ settings: BrokerSettings, role: ClientIdentity.NodeRole, log: EventLog) throws {
         let encryption = settings[.rpcEncryption]
@@ -24,7 +24,7 @@ public struct NodeSecurity: Sendable {
             return
         }
         var files = TLSSettings(settings)
-        // The tool may log in with a password instead.
+        // The command line tool may log in with a password instead of a certificate.
         files.clientCertificates = .requested
         let tls = try TLSContext(files) { $0.write(to: log, of: "RPC") }
         guard tls.certificate?.node?.role == role else { throw ForeignCertificate(role: role) }
@@ -34,7 +34,7 @@ public struct NodeSecurity: Sendable {
     }
 }
 
-/// The certificate of a node is none of its kind.
+/// A node's certificate does not name the node's role.
 public struct ForeignCertificate: Error, CustomStringConvertible {
     let role: ClientIdentity.NodeRole
 
@@ -58,7 +58,7 @@ extension TLSSettings {
 }
 
 extension TLSContext.Event {
-    /// - Parameter listener: What uses the files.
+    /// - Parameter listener: The name of the listener that uses the TLS files.
     public func write(to log: EventLog, of listener: String) {
         switch self {
         case .renewed: log.notice("listener \(listener) has read its certificates again")

@@ -5,11 +5,11 @@ internal import Primitives
 internal import Transport
 internal import WireProtocol
 
-/// Messages of the consensus to one other controller, over a stream that is opened again whenever it ends.
+/// Sends Raft messages to one other controller, over a stream that is reopened whenever it ends.
 ///
-/// Messages may be lost, so what has no way out now is dropped. Confined to the loop of the controller.
+/// Raft tolerates lost messages, so those that cannot be sent or queued are dropped. Confined to the controller's loop.
 final class PeerLink {
-    /// What waits for credit; the consensus bounds what it has on its way, so more than this waits for nobody.
+    /// Messages that may wait for stream credit. Raft limits what it has in flight, so any more would be obsolete.
     private static let queueCountMax = 256
     private static let pauseMillisecondsMax: Int64 = 1_000
 
@@ -19,7 +19,7 @@ final class PeerLink {
     private let hello: Hello
     private let loop: ShardLoop
     private let log: EventLog
-    /// Called with where the other end was, when it has ended the stream or closed the connection.
+    /// Called with the peer's address when the peer ends the stream or closes the connection.
     private let wasLost: (Controller.ControllerEndpoint) -> Void
     private var client: RPCClient?
     private var stream: RPCRawStream?
@@ -51,7 +51,7 @@ final class PeerLink {
         pump()
     }
 
-    /// Another address of the same controller.
+    /// Switches to a new address of the same controller.
     func move(to endpoint: Controller.ControllerEndpoint) {
         guard !endpoint.isSamePlace(as: self.endpoint) else { return }
         close()
@@ -80,7 +80,7 @@ final class PeerLink {
         close()
         openAt = loop.now.advanced(byMilliseconds: pauseMilliseconds)
         pauseMilliseconds = min(pauseMilliseconds * 2, Self.pauseMillisecondsMax)
-        // A node that stops ends the stream in order.
+        // A node that shuts down ends the stream without an error.
         guard case .failure(let error) = result else { return wasLost(endpoint) }
         log.warning("controller \(endpoint.place): \(error)", limitedBy: "controller-\(peer)")
         if error.code == .connectionLost { wasLost(endpoint) }

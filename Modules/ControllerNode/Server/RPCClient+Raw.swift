@@ -25,7 +25,7 @@ extension RPCClient {
 }
 
 extension RPCLimits {
-    /// Between nodes of the cluster that watch each other: silence is noticed in seconds.
+    /// Limits for connections between nodes that monitor each other: silence is detected within seconds.
     static var betweenControllers: RPCLimits {
         var limits = RPCLimits()
         limits.pingAfterMilliseconds = 2_000
