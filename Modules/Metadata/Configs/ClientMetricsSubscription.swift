@@ -2,13 +2,13 @@
 
 public import Settings
 
-/// A subscription as it is in the metadata.
+/// A client metrics subscription as stored in the metadata.
 public struct ClientMetricsSubscription: Hashable, Sendable {
-    /// Each client that asks is compared with all of them.
+    /// Limited because every client that asks is matched against all subscriptions.
     public static let countMax = 100
 
     public let name: String
-    /// Prefixes of names; `*` alone stands for all.
+    /// Prefixes of metric names; `*` alone matches all.
     public let metrics: [String]
     public let intervalMilliseconds: Int32
     public let match: ClientMatch

@@ -3,7 +3,7 @@
 public import Primitives
 public import Settings
 
-/// A value that would count if those before it did not, under the name it was given by.
+/// One candidate value of a setting, under the name by which it was set. It applies if none before it does.
 public struct ConfigSynonym: Hashable, Sendable, Codable {
     public let name: String
     public let value: String
@@ -16,11 +16,11 @@ public struct ConfigEntry: Hashable, Sendable {
     /// nil when there is none, and for sensitive settings.
     public let value: String?
     public let origin: SettingOrigin
-    /// Where the value comes from and what it hides, the one that counts first; in the units of their own names.
+    /// The value in effect, then the values that it overrides. Each is in the unit of its own setting name.
     public let synonyms: [ConfigSynonym]
 
     public var name: String { definition.name }
-    /// Nobody set it: neither on the resource nor on the broker.
+    /// Whether the value is set neither on the resource nor on the broker.
     public var isDefault: Bool { origin == .builtIn }
 }
 
@@ -34,14 +34,14 @@ public struct EffectiveConfigs: Sendable {
     private let image: MetadataImage
 
     /// - Parameters:
-    ///   - settings: As given at start.
-    ///   - node: The broker that looks.
+    ///   - settings: The static settings given at start.
+    ///   - node: The broker whose view this is.
     public init(settings: BrokerSettings, image: MetadataImage, node: NodeID) {
         self.settings = settings.overlaid(by: image, for: node)
         self.image = image
     }
 
-    /// - Parameter settings: With what is set dynamically already over them.
+    /// - Parameter settings: The settings with the dynamic overrides already applied.
     init(settings: BrokerSettings) {
         self.settings = settings
         image = MetadataImage()
@@ -59,7 +59,7 @@ public struct EffectiveConfigs: Sendable {
 
     /// Reads a setting of a topic.
     ///
-    /// Looks names up and reads the text: hot paths read once for each change of the image and keep the result.
+    /// This looks up names and parses text, so hot paths should read once per image change and cache the result.
     public subscript<Value>(key: TopicKey<Value>, of topic: String) -> Value {
         let text = topicEntry(key.name, of: topic)?.value
         guard let value = Value.read(text) else {
@@ -146,7 +146,7 @@ extension SettingOrigin {
 }
 
 extension BrokerSettings {
-    /// One value of each level, the one that counts first.
+    /// One value per level, in order of precedence.
     fileprivate func levels(of name: String) -> [SettingSource] {
         var result: [SettingSource] = []
         for source in allSources(of: name) where result.last?.origin.level != source.origin.level {
@@ -155,7 +155,7 @@ extension BrokerSettings {
         return result
     }
 
-    /// With what the image sets for all brokers and for this one.
+    /// These settings with the image's dynamic overrides for all brokers and for `node` applied.
     package func overlaid(by image: MetadataImage, for node: NodeID) -> BrokerSettings {
         overlaid(
             clusterDefaults: image.configEntries(of: .brokerDefaults),

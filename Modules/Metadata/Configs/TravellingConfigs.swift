@@ -2,9 +2,9 @@
 
 internal import Settings
 
-/// Entries travel without their definitions, which the reader takes from its own table.
+/// Config entries as sent between nodes, without their definitions, which the receiver takes from its own table.
 ///
-/// A setting that only the writer knows is left out, so that nodes of two versions understand each other.
+/// Settings that only the sender knows are dropped, so that nodes of different versions can work together.
 struct TravellingConfigs: Codable {
     private struct Entry: Codable {
         let topic: String
@@ -15,7 +15,7 @@ struct TravellingConfigs: Codable {
 
     private let entries: [Entry]
 
-    /// - Parameter entries: Of topic settings, none of which is sensitive.
+    /// - Parameter entries: Entries of topic settings, none of which is sensitive.
     init(_ entries: [ConfigEntry]) {
         self.entries = entries.map {
             Entry(topic: $0.name, value: $0.value, origin: $0.origin, synonyms: $0.synonyms)

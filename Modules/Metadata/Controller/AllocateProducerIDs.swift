@@ -4,7 +4,7 @@ public import Primitives
 
 /// Consecutive producer ids that belong to one broker.
 public struct ProducerIDBlock: Hashable, Sendable, Codable {
-    /// Ids in one block, as in Kafka: a broker asks once for a thousand producers, and a crash loses less than that.
+    /// Ids per block, as in Kafka. A broker asks once per thousand producers, and a crash wastes at most one block.
     public static let idCount: Int64 = 1000
 
     public let first: ProducerID

@@ -3,17 +3,17 @@
 public import ClusterSecurity
 public import Primitives
 
-/// Adds access rules, and takes away those that filters pick (Kafka's CreateAcls and DeleteAcls).
+/// Adds access rules and removes those that match filters (Kafka's CreateAcls and DeleteAcls).
 public struct AlterAccessEntries: ControllerCommand {
     public static var name: String { "AlterAccessEntries" }
-    /// Rules of the cluster.
+    /// The maximum number of rules in the cluster.
     public static let entryCountMax = 500_000
-    /// Rules that one request changes, as in Kafka: what one entry of the log holds, and nobody waits long for.
+    /// The rules that one request may change, as in Kafka. That many fit one log entry and are decided quickly.
     public static let changeCountMax = 10_000
 
     public var added: [AccessControlEntry]
     public var removed: [AccessFilter]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(
@@ -24,10 +24,10 @@ public struct AlterAccessEntries: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public struct Outcome: Hashable, Sendable, Codable {
         public var added: [Result<Done, AccessRefusal>]
-        /// What each filter picked.
+        /// The rules that each filter matched.
         public var removed: [Result<[AccessControlEntry], AccessRefusal>]
     }
 
@@ -45,7 +45,7 @@ public struct AlterAccessEntries: ControllerCommand {
             Result { () throws(AccessRefusal) in
                 guard draft.image.allowsSecurity else { throw .levelTooLow(of: draft.image) }
                 let picked = present.entries(filter)
-                // An earlier filter may have picked it, too.
+                // An earlier filter may already have removed some of them.
                 try draft.change(picked.filter(draft.image.security.contains).map { .entryRemoved($0) })
                 return picked
             }
@@ -66,24 +66,24 @@ extension Draft {
 
 /// Why access rules, roles or credentials were not changed.
 public enum AccessRefusal: Error, Hashable, Sendable, Codable {
-    /// A resource has a name of 1 to this many bytes.
+    /// A resource name must have between 1 and `byteCountMax` bytes.
     case invalidResourceName(byteCountMax: Int)
-    /// There is one cluster, of one name.
+    /// A rule for the cluster must use the one fixed cluster name.
     case notTheCluster(String)
-    /// No client does this to a resource of the kind.
+    /// The operation does not apply to this kind of resource.
     case operationNotOfKind(AccessOperation, ResourceKind)
-    /// Only numeric addresses are taken: names would mean another machine tomorrow.
+    /// Hosts must be numeric addresses, because a name may later resolve to another machine.
     case notAnAddress(String)
-    /// A user or role needs a name that no rule reads as something else.
+    /// The name of the user or role is invalid, or a rule would read it as something else.
     case invalidName(String)
     case tooManyEntries(countMax: Int)
     /// One request changes too many rules.
     case tooManyChanges(countMax: Int)
     case tooManyUsers(countMax: Int)
-    /// The number of iterations has bounds.
+    /// The number of iterations is out of range.
     case invalidIterations(Int32)
     case notScram(SaslMechanism)
-    /// Salt or keys have another length than the mechanism gives them.
+    /// The salt or keys have the wrong length for the mechanism.
     case malformedCredential
     case unknownCredential(user: String)
     /// The request changes one credential twice.

@@ -5,15 +5,15 @@ public import Primitives
 public enum AlterQuotaRefusal: Error, Hashable, Sendable, Codable {
     /// Neither a user nor a client id nor an address is given.
     case emptyEntity
-    /// A name may not be empty.
+    /// A name is empty or too long.
     case emptyName
-    /// An address stands alone.
+    /// An address cannot be combined with a user or a client id.
     case mixedEntity
-    /// Only numeric addresses are taken: names would mean another machine tomorrow.
+    /// Addresses must be numeric, because a name may later resolve to another machine.
     case notAnAddress(String)
     /// No quota has this name.
     case unknownKey(String)
-    /// Addresses have a rate of connections, the others everything else.
+    /// The connection rate applies only to addresses, and all other quotas only to users and client ids.
     case keyNotOfEntity(QuotaKey)
     /// A quota is a finite number above 0; bytes and connections are whole numbers.
     case invalidLimit(QuotaKey)
@@ -23,18 +23,18 @@ public enum AlterQuotaRefusal: Error, Hashable, Sendable, Codable {
     case levelTooLow(Int16, needed: Int16)
 }
 
-/// Sets and takes away client quotas (KIP-546); each entity succeeds or is refused as a whole.
+/// Sets and removes client quotas (KIP-546). Each entity succeeds or is refused as a whole.
 public struct AlterClientQuotas: ControllerCommand {
     public static var name: String { "AlterClientQuotas" }
-    /// Entities with quotas; a user with a hundred clients of their own counts a hundred.
+    /// The maximum number of entities with quotas. Each pair of user and client id counts as one.
     public static let entityCountMax = 10_000
-    /// Longest name, in UTF-8 bytes, as of the principals and client ids that it is compared with.
+    /// The longest name, in UTF-8 bytes; the same limit as for the principals and client ids that it is matched with.
     public static let nameByteCountMax = 1_024
 
     public struct Change: Hashable, Sendable, Codable {
-        /// As the client named it; `QuotaKey` has those that are known.
+        /// The key as the client sent it. `QuotaKey` lists the known ones.
         public var key: String
-        /// nil: the quota is taken away, which is no error where there is none.
+        /// nil removes the quota. Removing one that is not set is not an error.
         public var limit: Double?
 
         public init(_ key: String, limit: Double?) {
@@ -54,7 +54,7 @@ public struct AlterClientQuotas: ControllerCommand {
     }
 
     public var alterations: [Alteration]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ alterations: [Alteration], validateOnly: Bool = false) {
@@ -62,7 +62,7 @@ public struct AlterClientQuotas: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, AlterQuotaRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -98,7 +98,7 @@ extension AlterClientQuotas.Alteration {
         return records
     }
 
-    /// The entity with its address in the spelling that the system gives for a peer. What was stored in another one keeps that.
+    /// The entity with its address in canonical form. An entity that is already stored in another form keeps that form.
     private func checkedEntity(on image: MetadataImage) throws(AlterQuotaRefusal) -> QuotaEntity {
         let parts = [entity.user, entity.clientID, entity.address].compactMap { $0 }
         guard !parts.isEmpty else { throw .emptyEntity }

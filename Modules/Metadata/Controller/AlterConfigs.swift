@@ -8,12 +8,12 @@ public import Settings
 public struct ConfigTarget: Hashable, Sendable, Codable {
     public enum Kind: Hashable, Sendable, Codable {
         case topic, broker, brokerLogger, clientMetrics, group
-        /// A number that no version of the protocol we know gives a meaning.
+        /// A resource type that no supported protocol version defines.
         case unknown(Int8)
     }
 
     public var kind: Kind
-    /// For a broker its id in decimal, or nothing, which means all brokers.
+    /// For a broker, its id in decimal, or empty for all brokers.
     public var name: String
 
     public init(_ kind: Kind, name: String) {
@@ -29,19 +29,19 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     case invalidBrokerID(String)
     case unknownBroker(NodeID)
     case setting(SettingError)
-    /// Only a removal goes without a value.
+    /// A change other than a deletion has no value.
     case nullValue(name: String)
     /// The request names the resource more than once.
     case duplicateResource
     case duplicateConfig(name: String)
-    /// All brokers must agree on the setting: it changes for all of them at once, and is not removed.
+    /// All brokers must agree on the setting, so it can only be set cluster-wide and cannot be removed.
     case agreedByAll(name: String)
-    /// A subscription to metrics of clients has a name.
+    /// A client metrics subscription needs a name.
     case missingName
     case tooManySubscriptions(countMax: Int)
-    /// The metadata cannot say it yet.
+    /// The cluster's metadata level does not support this yet.
     case levelTooLow(Int16, needed: Int16)
-    /// At least one.
+    /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
 }
 
@@ -51,7 +51,7 @@ public struct AlterConfigs: ControllerCommand {
 
     public enum Operation: Hashable, Sendable, Codable {
         case set, delete
-        /// Adds elements to a list, or takes them from it; what is there, or is not, already is no error.
+        /// Adds or removes list elements. Adding a present element or removing an absent one is not an error.
         case append, subtract
     }
 
@@ -74,7 +74,7 @@ public struct AlterConfigs: ControllerCommand {
     }
 
     public var resources: [Alteration]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false) {
@@ -82,7 +82,7 @@ public struct AlterConfigs: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -112,7 +112,7 @@ public struct ReplaceConfigs: ControllerCommand {
     }
 
     public var resources: [Replacement]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ resources: [(target: ConfigTarget, configs: [NewTopic.Config])], validateOnly: Bool = false) {
@@ -120,7 +120,7 @@ public struct ReplaceConfigs: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -182,7 +182,8 @@ extension ControllerState {
         return Decision(outcome, records: validateOnly ? [] : draft.records)
     }
 
-    /// Whether controller and leaders must read the setting alike (KIP-966); a topic's own value they do.
+    /// Whether this is a broker setting on which the controller and all leaders must agree (KIP-966). They always agree
+    /// on a topic's own value.
     fileprivate func isAgreed(_ name: String, on resource: ConfigResource) -> Bool {
         guard image.allowsClusters, name == BrokerKey<Int>.inSyncReplicasMinDefault.name else { return false }
         switch resource {
@@ -212,7 +213,7 @@ extension ControllerState {
         }
     }
 
-    /// The record that a change comes to; nil when it changes nothing.
+    /// The record for a change; nil if it changes nothing.
     fileprivate func record(
         of change: AlterConfigs.Change, on resource: ConfigResource
     ) throws(AlterConfigRefusal) -> MetadataRecord? {
@@ -260,7 +261,7 @@ extension ControllerState {
         return try definition.checked(elements.joined(separator: ","))
     }
 
-    /// What a list is before elements are added or taken: the resource's own value, else what it inherits.
+    /// The list to append to or subtract from: the resource's own value, or else the inherited one.
     private func inheritedText(of definition: SettingDefinition, on resource: ConfigResource) -> String? {
         switch resource {
         case .topic(let name):

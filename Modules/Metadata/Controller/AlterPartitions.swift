@@ -7,7 +7,7 @@ public struct InSyncProposal: Hashable, Sendable, Codable {
     /// A replica, as the leader knows it.
     public struct Member: Hashable, Sendable, Codable {
         public var broker: NodeID
-        /// The registration that caught up; nil: not told, so that a restart in between goes unnoticed (KIP-903).
+        /// The broker epoch in which the replica caught up. If nil, a restart since then goes unnoticed (KIP-903).
         public var epoch: BrokerEpoch?
 
         public init(_ broker: NodeID, epoch: BrokerEpoch? = nil) {
@@ -18,9 +18,9 @@ public struct InSyncProposal: Hashable, Sendable, Codable {
 
     public var partition: PartitionID
     public var leaderEpoch: LeaderEpoch
-    /// The change of the partition that the proposal builds on.
+    /// The partition epoch that the proposal is based on.
     public var partitionEpoch: PartitionEpoch
-    /// With the leader.
+    /// The proposed members, including the leader.
     public var inSyncReplicas: [Member]
 
     public init(
@@ -33,9 +33,9 @@ public struct InSyncProposal: Hashable, Sendable, Codable {
     }
 }
 
-/// A partition as a proposal left it.
+/// The state of a partition after a proposal was applied.
 public struct PartitionState: Hashable, Sendable, Codable {
-    /// Another one than before, where a reassignment was completed with it.
+    /// May differ from the proposing leader if the proposal completed a reassignment.
     public var leader: NodeID
     public var leaderEpoch: LeaderEpoch
     public var partitionEpoch: PartitionEpoch
@@ -52,15 +52,15 @@ public struct PartitionState: Hashable, Sendable, Codable {
 public enum InSyncRefusal: Error, Hashable, Sendable, Codable {
     case unknownTopic
     case unknownPartition
-    /// The proposal knows more than this controller: ask the active one.
+    /// The proposal has newer epochs than this controller knows; ask the active one.
     case notController
     case fencedLeaderEpoch(current: LeaderEpoch)
     case notLeader(current: NodeID)
     /// The partition has changed since.
     case stalePartitionEpoch(current: PartitionEpoch)
-    /// A member is no replica, comes twice, or the leader is missing.
+    /// A member is not a replica or is listed twice, or the leader is missing.
     case invalidMembers
-    /// A member is fenced, leaves, or registered again since it caught up.
+    /// A member is fenced, is shutting down, or has registered again since it caught up.
     case ineligible(NodeID)
 }
 
@@ -70,7 +70,7 @@ public enum AlterPartitionsRefusal: Error, Hashable, Sendable, Codable {
     case staleBrokerEpoch(current: BrokerEpoch)
 }
 
-/// A leader's changes of in-sync sets (KIP-497, 841, 903); each one succeeds or is refused for itself.
+/// A leader's changes of in-sync sets (KIP-497, 841, 903). Each one succeeds or is refused independently.
 public struct AlterPartitions: ControllerCommand {
     public static var name: String { "AlterPartitions" }
 
@@ -85,7 +85,7 @@ public struct AlterPartitions: ControllerCommand {
         self.proposals = proposals
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = Result<[Result<PartitionState, InSyncRefusal>], AlterPartitionsRefusal>
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

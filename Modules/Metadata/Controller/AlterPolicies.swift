@@ -5,15 +5,15 @@ public import Primitives
 public import Settings
 
 public enum AlterPolicyRefusal: Error, Hashable, Sendable, Codable {
-    /// The name of a policy is made like that of a topic.
+    /// A policy name must follow the rules for topic names.
     case invalidName(String)
-    /// Nothing can be named so, with or without `*` at its end.
+    /// The pattern is not a valid topic name, with or without a trailing `*`.
     case invalidTopics(policy: String, String)
     /// A policy is set without a rule.
     case noRule(policy: String)
-    /// A policy has two rules about one thing.
+    /// A policy has two rules for the same subject.
     case duplicateRule(policy: String, subject: String)
-    /// A rule is about a setting that topics do not have, or that cannot have such a value.
+    /// A rule names an unknown topic setting, or a value that the setting cannot have.
     case setting(policy: String, SettingError)
     /// The request names the policy more than once.
     case duplicate(String)
@@ -22,17 +22,17 @@ public enum AlterPolicyRefusal: Error, Hashable, Sendable, Codable {
     case levelTooLow(Int16, needed: Int16)
 }
 
-/// Sets policies and removes them: all that is asked, or nothing.
+/// Sets and removes topic policies atomically.
 public struct AlterPolicies: ControllerCommand {
     public static var name: String { "AlterPolicies" }
-    /// Policies of the cluster: each is looked at whenever a topic is made or changed.
+    /// The maximum number of policies. Each is checked whenever a topic is created or changed.
     public static let countMax = 100
 
-    /// Each new, or in place of the one of its name.
+    /// Policies to add. Each replaces any existing policy of the same name.
     public var set: [TopicPolicy]
-    /// Names.
+    /// The names of the policies to remove.
     public var removed: [String]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(setting set: [TopicPolicy] = [], removing removed: [String] = [], validateOnly: Bool = false) {
@@ -70,7 +70,7 @@ public struct AlterPolicies: ControllerCommand {
 }
 
 extension TopicPolicy {
-    /// Checks what only the tables of settings know.
+    /// Validates the policy's name, topic pattern and rules, checking settings against the topic settings table.
     fileprivate func check() throws(AlterPolicyRefusal) {
         guard TopicName.problem(of: name) == nil else { throw .invalidName(name) }
         let beginning = topics.last == "*" ? String(topics.dropLast()) : topics

@@ -3,10 +3,10 @@
 public import ClusterSecurity
 public import Primitives
 
-/// Makes users members of roles, or ends that. A role exists while it has members or access rules.
+/// Adds users to roles and removes them. A role exists as long as it has members or access rules.
 public struct AlterRoles: ControllerCommand {
     public static var name: String { "AlterRoles" }
-    /// Roles of one user: each is looked at whenever the user asks for something.
+    /// The maximum number of roles of one user. Each is checked on every request of that user.
     public static let roleCountMax = 32
 
     public struct Change: Hashable, Sendable, Codable {
@@ -22,7 +22,7 @@ public struct AlterRoles: ControllerCommand {
     }
 
     public var changes: [Change]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ changes: [Change], validateOnly: Bool = false) {
@@ -30,7 +30,7 @@ public struct AlterRoles: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, AccessRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

@@ -3,16 +3,16 @@
 public import ClusterSecurity
 public import Primitives
 
-/// Gives users a password for a SCRAM mechanism, or takes it away (KIP-554).
+/// Sets and removes users' SCRAM credentials (KIP-554).
 public struct AlterScramCredentials: ControllerCommand {
     public static var name: String { "AlterScramCredentials" }
-    /// Users who can log in.
+    /// The maximum number of users with credentials.
     public static let userCountMax = 100_000
 
     public struct Change: Hashable, Sendable, Codable {
         public var user: String
         public var mechanism: SaslMechanism
-        /// nil: it is taken away.
+        /// nil removes the credential.
         public var credential: ScramCredential?
 
         public init(user: String, _ mechanism: SaslMechanism, _ credential: ScramCredential?) {
@@ -23,7 +23,7 @@ public struct AlterScramCredentials: ControllerCommand {
     }
 
     public var changes: [Change]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ changes: [Change], validateOnly: Bool = false) {
@@ -31,7 +31,7 @@ public struct AlterScramCredentials: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, AccessRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -76,7 +76,7 @@ extension AlterScramCredentials.Change {
 }
 
 extension Principal {
-    /// Refuses what rules read as everybody or nobody, and what could forge a line of a log.
+    /// Refuses the wildcard and anonymous principals, and names with characters that could forge a log line.
     func checkName() throws(AccessRefusal) {
         let isPlain = name.unicodeScalars.allSatisfy {
             !$0.properties.isDefaultIgnorableCodePoint && $0.value >= 0x20 && $0.value != 0x7f

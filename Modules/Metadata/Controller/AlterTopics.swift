@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// What a request about a topic tells of it.
+/// The summary of a topic that a command returns.
 public struct TopicShape: Hashable, Sendable, Codable {
     public struct Config: Hashable, Sendable, Codable {
         public let name: String
@@ -13,7 +13,7 @@ public struct TopicShape: Hashable, Sendable, Codable {
     public let id: TopicID
     public let partitionCount: Int32
     public let replicationFactor: Int16
-    /// Set on the topic, by name.
+    /// The settings set on the topic itself, sorted by name.
     public let configs: [Config]
 
     init(_ topic: TopicImage, in image: MetadataImage) {
@@ -42,7 +42,7 @@ public struct AlterTopics: ControllerCommand {
     public struct Alteration: Hashable, Sendable, Codable {
         public var name: String
         public var changes: [AlterConfigs.Change]
-        /// How many partitions it is to have in all; nil leaves them.
+        /// The new total number of partitions; nil leaves it unchanged.
         public var totalCount: Int32?
 
         public init(name: String, changes: [AlterConfigs.Change], totalCount: Int32?) {
@@ -53,7 +53,7 @@ public struct AlterTopics: ControllerCommand {
     }
 
     public var topics: [Alteration]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(topics: [Alteration], validateOnly: Bool) {
@@ -94,12 +94,12 @@ public struct AlterTopics: ControllerCommand {
     }
 }
 
-/// Deletes topics and tells how they were; each succeeds or is refused for itself.
+/// Deletes topics and returns their summaries. Each succeeds or is refused independently.
 public struct RemoveTopics: ControllerCommand {
     public static var name: String { "RemoveTopics" }
 
     public var names: [String]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(names: [String], validateOnly: Bool) {

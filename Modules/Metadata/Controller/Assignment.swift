@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Why brokers chosen by hand cannot be taken.
+/// Why a manual replica assignment is invalid.
 public enum AssignmentProblem: Error, Hashable, Sendable, Codable {
     /// Partitions must be named once each, without a gap, from `first` on.
     case partitionsNotConsecutive(first: Int, count: Int)
@@ -11,16 +11,16 @@ public enum AssignmentProblem: Error, Hashable, Sendable, Codable {
     case unknownBroker(PartitionIndex, NodeID)
     /// All partitions of a topic have equally many replicas.
     case unequalReplicationFactor(PartitionIndex, expected: Int, found: Int)
-    /// Every chosen broker is fenced: nobody could lead.
+    /// No chosen broker is active, so the partition would have no leader.
     case noLiveBroker(PartitionIndex)
 }
 
 extension MetadataImage {
-    /// Brokers of partitions chosen by hand, by partition index.
+    /// Validates a manual assignment and returns the brokers of each partition, in index order.
     ///
     /// - Parameters:
-    ///   - firstPartition: Index that the first one must have.
-    ///   - replicationFactor: nil: that of the first one.
+    ///   - firstPartition: The index that the first partition must have.
+    ///   - replicationFactor: The required number of replicas; nil takes that of the first partition.
     func checkedAssignment(
         _ assignment: [ReplicaAssignment], firstPartition: Int, replicationFactor: Int?
     ) throws(AssignmentProblem) -> [[NodeID]] {
@@ -60,8 +60,7 @@ extension MetadataImage {
         }
     }
 
-    /// Records of partitions whose index counts from `first` on; only active replicas are in sync, and the first one
-    /// leads.
+    /// Records for new partitions, numbered from `first`. The active replicas are in sync, and the first of them leads.
     func newPartitions(of topic: TopicID, from first: Int, _ replicas: [[NodeID]]) -> [MetadataRecord] {
         replicas.enumerated().map { position, replicas in
             let inSync = replicas.filter(isActive)

@@ -2,14 +2,14 @@
 
 public import Primitives
 
-/// What a partition costs the brokers that have it.
+/// The load that a partition puts on its brokers.
 public struct PartitionLoad: Hashable, Sendable, Codable {
     public var partition: PartitionID
-    /// On the disk of each replica.
+    /// Bytes on the disk of each replica.
     public var bytes: Int64
-    /// That producers send to the leader, and the leader to each follower.
+    /// The rate at which producers send to the leader, and the leader to each follower.
     public var bytesInPerSecond: Int64
-    /// That consumers fetch from the leader; followers get `bytesInPerSecond` each besides.
+    /// The rate at which consumers fetch from the leader. Traffic to followers is not included.
     public var bytesOutPerSecond: Int64
 
     public init(partition: PartitionID, bytes: Int64, bytesInPerSecond: Int64 = 0, bytesOutPerSecond: Int64 = 0) {
@@ -19,10 +19,10 @@ public struct PartitionLoad: Hashable, Sendable, Codable {
         self.bytesOutPerSecond = bytesOutPerSecond
     }
 
-    /// Of one partition: far beyond what it can have, and so little that a plan can sum it up.
+    /// The cap on each figure: far above any real value, but low enough that a plan's sums do not overflow.
     private static let bytesMax: Int64 = 1 << 48
 
-    /// Loads come from other processes; what cannot be is taken for the nearest that can.
+    /// The load clamped to the valid range, since it comes from another process.
     var bounded: PartitionLoad {
         func bounded(_ bytes: Int64) -> Int64 { min(max(0, bytes), Self.bytesMax) }
         return PartitionLoad(
@@ -31,12 +31,12 @@ public struct PartitionLoad: Hashable, Sendable, Codable {
     }
 }
 
-/// What a broker tells of the partitions it leads: those whose load is another than it told before.
+/// A broker's report on the partitions that it leads and whose load has changed since its last report.
 public struct LoadReport: Hashable, Sendable, Codable {
-    /// Most partitions in one report; the rest comes with the next heartbeats.
+    /// The maximum number of partitions in one report. The rest follow with later heartbeats.
     public static let loadCountMax = 1_000
 
-    /// What was told before holds no longer: the broker begins anew.
+    /// Whether the broker is starting over and will report all its partitions again.
     public var beginsAnew: Bool
     public var loads: [PartitionLoad]
 
@@ -46,20 +46,20 @@ public struct LoadReport: Hashable, Sendable, Codable {
     }
 }
 
-/// What is to be even among brokers, the first one first.
+/// The quantities to balance across brokers, in order of priority.
 public enum BalanceGoal: String, Sendable, Codable, CaseIterable {
     case replicaCount, leaderCount, diskBytes, bytesIn, bytesOut
 }
 
 extension BalanceGoal {
-    /// Whether the balancer begins moves for this goal. A leader costs what it sends to clients and followers, so an uneven number
-    /// of idle leaders is not worth moving them under their clients; it only decides which replicas move.
+    /// Whether the balancer starts moves for this goal. An uneven number of idle leaders is not worth disturbing their
+    /// clients, since a leader's cost is its traffic. The leader count only influences which replicas move.
     var isReason: Bool { self != .leaderCount }
 
-    /// A broker that is no further than this from the mean is left alone, however little there is in all.
+    /// The minimum tolerance: a broker this close to the mean counts as balanced, however small the mean is.
     var slackMin: Double {
         switch self {
-        // Topics that come one after the other differ by as much, and an idle replica costs next to nothing.
+        // Creating topics one by one causes differences this large, and an idle replica costs almost nothing.
         case .replicaCount: 5
         case .leaderCount: 1
         case .diskBytes: 16 * 1024 * 1024
@@ -78,31 +78,31 @@ public enum BalanceReason: Hashable, Sendable, Codable {
     case evens(BalanceGoal, over: NodeID, onto: NodeID, load: Int64, mean: Int64)
 }
 
-/// One partition that is to have its replicas elsewhere, or in another order.
+/// A planned change of one partition's replicas, or of their order.
 public struct BalanceMove: Hashable, Sendable, Codable {
     public let partition: PartitionReference
     public let from: [NodeID]
     public let to: [NodeID]
-    /// To be copied.
+    /// The bytes to copy.
     public let bytes: Int64
     public let reason: BalanceReason
 
-    /// The replicas stay where they are: only who is preferred to lead changes.
+    /// Whether the replicas stay the same and only the preferred leader changes.
     public var isLeadershipOnly: Bool { Set(from) == Set(to) }
 }
 
-/// How uneven the brokers are in one respect.
+/// How uneven the brokers are with respect to one goal.
 public struct BalanceSkew: Hashable, Sendable, Codable {
     public let goal: BalanceGoal
-    /// Of the broker with the most.
+    /// The highest load of any broker.
     public let most: Int64
-    /// Of the broker with the least.
+    /// The lowest load of any broker.
     public let least: Int64
-    /// Rounded down.
+    /// The mean load, rounded down.
     public let mean: Int64
 }
 
-/// Moves that make a cluster more even, and what they come to.
+/// Moves that balance a cluster, and the skew before and after them.
 public struct BalancePlan: Hashable, Sendable, Codable {
     /// In the order they were found: draining, racks, then the goals.
     public let moves: [BalanceMove]
@@ -110,7 +110,7 @@ public struct BalancePlan: Hashable, Sendable, Codable {
     public let before: [BalanceSkew]
     public let after: [BalanceSkew]
 
-    /// To be copied by all moves together.
+    /// The total bytes that the moves copy.
     public var bytes: Int64 { moves.reduce(0) { $0 + $1.bytes } }
 }
 

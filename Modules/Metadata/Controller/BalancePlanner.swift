@@ -2,14 +2,14 @@
 
 public import Primitives
 
-/// Finds moves that make a cluster more even: off draining brokers first, then over racks, then by load.
+/// Plans moves that balance a cluster: first off draining brokers, then across racks, then by load.
 ///
-/// Greedy and deterministic. The unevenness of a cluster is the sum over goals and brokers of the squared distance
-/// from the mean, in units of the slack: the distance that is left alone. A move is taken only when it makes that clearly
-/// smaller, so planning comes to an end, and loads that waver do not send a partition to and fro. No move puts two
-/// replicas on a broker or a partition into fewer racks.
+/// The planner is greedy and deterministic. The imbalance of a cluster is the sum, over goals and brokers, of the
+/// squared distance from the mean in units of the slack, which is the tolerated distance. A move by load is chosen only
+/// if it clearly reduces the imbalance, so planning terminates and fluctuating loads do not move a partition back and
+/// forth. No move puts two replicas on one broker or a partition into fewer racks.
 public struct BalancePlanner {
-    /// The slack of a goal in hundredths of the mean, where that is not too little to matter.
+    /// The slack of a goal as a percentage of the mean, unless the goal's `slackMin` is larger.
     public static let tolerancePercent = 10
 
     private struct Move {
@@ -22,20 +22,20 @@ public struct BalancePlanner {
     private let loads: [PartitionID: PartitionLoad]
     /// Brokers that share the load, by id.
     private let candidates: [NodeID]
-    /// Those of them that have no room for more.
+    /// The brokers that cannot take more replicas.
     private let full: Set<NodeID>
     private let racks: [NodeID: String]
-    /// What each broker has when everything that is under way or planned is complete.
+    /// The load of each broker once all running and planned moves are complete.
     private var brokers: [NodeID: BrokerLoad] = [:]
-    /// Of the candidates.
+    /// The mean load of the candidates.
     private var mean = BrokerLoad.zero
     /// Partitions that this plan moves; each moves once.
     private var planned: Set<PartitionID> = []
     private var moves: [BalanceMove] = []
 
     /// - Parameters:
-    ///   - loads: Of partitions that cost anything; the others count as replicas and leaders only.
-    ///   - full: Brokers that replicas may leave, and none come to.
+    ///   - loads: The measured loads. Partitions without one count only toward replica and leader counts.
+    ///   - full: Brokers that may lose replicas but not gain any.
     public init(image: MetadataImage, loads: [PartitionLoad] = [], full: Set<NodeID> = []) {
         self.image = image
         self.full = full
@@ -47,9 +47,9 @@ public struct BalancePlanner {
     }
 
     /// - Parameters:
-    ///   - moveCountMax: Most partitions to move.
-    ///   - evens: Whether brokers are to be evened out; otherwise only draining ones are relieved and racks spread.
-    /// - Complexity: O(partitions), and for each move that evens O(partitions of a few brokers).
+    ///   - moveCountMax: The maximum number of partitions to move.
+    ///   - evens: Whether to balance by load too, rather than only empty draining brokers and spread racks.
+    /// - Complexity: O(partitions), plus O(partitions of a few brokers) for each move by load.
     public mutating func plan(moveCountMax: Int, evens: Bool = true) -> BalancePlan {
         let before = skews()
         drain(upTo: moveCountMax)
@@ -81,8 +81,8 @@ extension BalancePlanner {
         }
     }
 
-    /// Where a partition is or goes, and which of these brokers it is to leave: the draining one, or one that has no room for what
-    /// comes from there.
+    /// The current or target replicas of a partition, and the one to replace: the draining broker, or a full broker
+    /// that was chosen to take over from it.
     private func origin(of id: PartitionID, draining broker: NodeID) -> (replicas: [NodeID], leaving: NodeID)? {
         if let replicas = movable(id) ?? destination(of: id, awaiting: broker) { return (replicas, broker) }
         guard !planned.contains(id), let partition = image.partition(id), partition.leader != .none,
@@ -107,7 +107,7 @@ extension BalancePlanner {
         }
     }
 
-    /// The broker that leaves the partition in most racks, and of those the one that bears least; nil while none of those has room.
+    /// Of the brokers that give the partition the most racks, the least loaded; nil if all of those are full.
     private func bestTarget(for id: PartitionID, replacing place: Int, in replicas: [NodeID]) -> NodeID? {
         let found = candidates.filter { !replicas.contains($0) }
             .map { (id: $0, racks: rackCount(replicas.replacing(place, by: $0)), fullness: fullness(of: $0)) }
@@ -126,9 +126,9 @@ extension BalancePlanner {
 // MARK: Evening out
 
 extension BalancePlanner {
-    /// Takes moves that serve a goal, from one broker to one other; false when nothing helps.
+    /// Plans moves from one broker to another that improve a goal. Returns false if there are none.
     ///
-    /// Goes on to half the slack: the next small change is not to begin it all again.
+    /// It continues until the skew is within half the slack, so that the next small change does not trigger more moves.
     private mutating func improve(_ goal: BalanceGoal, upTo moveCountMax: Int) -> Bool {
         let ordered = candidates.sorted { (load($0, goal), $0) < (load($1, goal), $1) }
         for target in ordered where load(target, goal) < mean[goal] && !full.contains(target) {
@@ -148,7 +148,7 @@ extension BalancePlanner {
         return false
     }
 
-    /// Whether a broker is further from the mean than that.
+    /// Whether any broker is further than `distance` from the mean.
     private func isOff(_ goal: BalanceGoal, by distance: Double) -> Bool {
         candidates.contains { abs(load($0, goal) - mean[goal]) > distance }
     }
@@ -157,7 +157,7 @@ extension BalancePlanner {
         max(mean[goal] * Double(Self.tolerancePercent) / 100, goal.slackMin)
     }
 
-    /// Moves of one replica or leadership between two brokers, those first that help most for what they copy.
+    /// The useful moves of one replica or leadership between two brokers, best gain per copied byte first.
     private func helpfulMoves(for goal: BalanceGoal, from source: NodeID, to target: NodeID) -> [Move] {
         var found: [(move: Move, worth: Double)] = []
         for id in image.partitions(on: source) {
@@ -177,7 +177,7 @@ extension BalancePlanner {
         return gain(of: move.from.contains(target) ? cost.ofLeading : cost, from: source, to: target)
     }
 
-    /// The replicas with `target` where the source is: it comes instead, or, where it is there already, leads instead.
+    /// The replicas with `target` in the source's place. If `target` is already a replica, it takes over as leader.
     private func exchange(_ replicas: [NodeID], _ place: Int, _ target: NodeID) -> [NodeID]? {
         guard let other = replicas.firstIndex(of: target) else {
             let after = replicas.replacing(place, by: target)
@@ -189,8 +189,8 @@ extension BalancePlanner {
         return after
     }
 
-    /// By how much the unevenness shrinks when `cost` goes from one broker to another, even if the brokers are closer by
-    /// half the slack than they seem: else the way back would soon look as good.
+    /// How much the imbalance shrinks when `cost` moves between two brokers. It assumes that they are half a slack
+    /// closer than measured, so that the reverse move will not soon look just as good.
     private func gain(of cost: BrokerLoad, from source: NodeID, to target: NodeID) -> Double {
         BalanceGoal.allCases.reduce(0) { sum, goal in
             guard cost[goal] > 0 else { return sum }
@@ -209,14 +209,14 @@ extension BalancePlanner {
 // MARK: Loads
 
 extension BalancePlanner {
-    /// Where a partition is; nil when it cannot be moved now: it is in motion, or nobody leads it.
+    /// The replicas of a partition; nil if it cannot move now because it is already moving or has no leader.
     private func movable(_ id: PartitionID) -> [NodeID]? {
         guard !planned.contains(id), let partition = image.partition(id) else { return nil }
         return partition.isReassigning || partition.leader == .none ? nil : partition.replicas
     }
 
-    /// Where a partition goes whose move waits for a broker: one that was lost meanwhile would be waited for without end, whether it
-    /// was to come or to stay. One that alone has everything stays until another has it too.
+    /// The target replicas of a reassignment that waits for `broker`. A lost broker would stall it forever, whether it
+    /// was to be added or to stay. Returns nil while `broker` has the only complete copy.
     private func destination(of id: PartitionID, awaiting broker: NodeID) -> [NodeID]? {
         guard !planned.contains(id), let partition = image.partition(id), partition.leader != .none else { return nil }
         let isLost = partition.isReassigning && partition.targetReplicas.contains(broker) && !image.isActive(broker)
@@ -265,7 +265,7 @@ extension BalancePlanner {
         return sum / max(1, candidates.count)
     }
 
-    /// Rounded down; sums of what other processes claim may be too large for the number.
+    /// Rounds down and clamps, because sums of reported loads may not fit into `Int64`.
     private func whole(_ load: Double) -> Int64 { Int64(min(load, 0x1p62)) }
 
     private func skews() -> [BalanceSkew] {

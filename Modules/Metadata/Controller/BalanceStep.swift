@@ -7,13 +7,14 @@ public import Primitives
 public struct BalanceStep: ControllerCommand {
     public static var name: String { "BalanceStep" }
 
-    /// Empty: what brokers told the active controller.
+    /// The loads to plan with. If empty, those that the brokers reported to the active controller are used.
     public var loads: [PartitionLoad]
-    /// Most partitions in motion, those that are already included, unless they wait for a broker that is away or has no room.
+    /// The maximum number of partitions moving at once. Running moves count, unless they wait for a
+    /// broker that is down or full.
     public var moveCountMax: Int
-    /// Whether brokers are to be evened out; otherwise only draining ones are relieved and racks spread.
+    /// Whether to balance by load too, rather than only empty draining brokers and spread racks.
     public var evens: Bool
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(loads: [PartitionLoad] = [], moveCountMax: Int, evens: Bool = true, validateOnly: Bool = false) {
@@ -23,7 +24,7 @@ public struct BalanceStep: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// No moves: nothing is left to do, or as much is in motion as may be.
+    /// The plan has no moves if nothing is left to do or `moveCountMax` is reached.
     public typealias Outcome = BalancePlan
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

@@ -2,9 +2,9 @@
 
 internal import Primitives
 
-/// What one broker bears, or one replica costs it, for each goal.
+/// The load of one broker or one replica, for each goal.
 struct BrokerLoad {
-    /// One place for each goal; the rest stays zero.
+    /// One lane per goal; the other lanes stay zero.
     private var values = SIMD8<Double>()
 
     static let zero = BrokerLoad()
@@ -30,7 +30,7 @@ struct BrokerLoad {
 }
 
 extension BrokerLoad {
-    /// Of the replica that has a place among others, the first of which leads and sends what comes to all others.
+    /// The load of the replica at index `place`. The first replica leads, and also sends to all the others.
     init(of load: PartitionLoad?, at place: Int, in replicas: [NodeID]) {
         self.init()
         self[.replicaCount] = 1
@@ -41,7 +41,7 @@ extension BrokerLoad {
         self[.bytesOut] = Double(load?.bytesOutPerSecond ?? 0) + self[.bytesIn] * Double(replicas.count - 1)
     }
 
-    /// What moves when only the leadership does.
+    /// The part of the load that moves with the leadership.
     var ofLeading: BrokerLoad {
         var result = BrokerLoad()
         result[.leaderCount] = self[.leaderCount]

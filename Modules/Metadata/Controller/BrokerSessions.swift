@@ -2,19 +2,19 @@
 
 public import Primitives
 
-/// A sign of life, taken note of with a decision.
+/// A sign of life from a broker, which a decision passes on to `BrokerSessions`.
 public struct BrokerContact: Hashable, Sendable {
     public var broker: NodeID
     public var epoch: BrokerEpoch
     /// How much of the metadata log the broker had replayed.
     public var metadataOffset: Offset
-    /// Set in a controlled shutdown: what every other broker must have replayed before this one may go.
+    /// Set in a controlled shutdown: the offset that every other broker must have replayed before this one may stop.
     public var departureOffset: Offset?
-    /// What has changed in its load.
+    /// The changes in the broker's load.
     public var loads: LoadReport?
     /// Its disk has no room left.
     public var isFull: Bool
-    /// Replicas whose files it can keep open.
+    /// How many replicas the broker's limit of open files allows.
     public var replicaCountMax: Int
 
     public init(
@@ -31,38 +31,38 @@ public struct BrokerContact: Hashable, Sendable {
     }
 }
 
-/// When brokers were heard of last, what they had replayed and what load they bear: soft state of the active controller.
+/// The active controller's soft state about brokers: their last contact, their metadata offset and their load.
 ///
-/// Measured by the controller's own monotonic clock, so no fact depends on anybody else's. A controller that becomes
-/// active begins anew, and gives every unfenced broker one whole session to be heard of.
+/// Times come from the controller's own monotonic clock, so nothing depends on another node's clock. A newly active
+/// controller starts empty, and gives every unfenced broker one full session to make contact.
 public struct BrokerSessions: Sendable, Equatable {
     fileprivate struct Session: Sendable, Equatable {
         var epoch: BrokerEpoch
         var lastContact: Instant
         var metadataOffset: Offset
         var departureOffset: Offset?
-        /// Whether it has told the load of all that it leads.
+        /// Whether the broker has started a full load report to this controller.
         var hasToldLoads = false
-        /// Its disk takes no replicas.
+        /// Whether the broker's disk is too full for new replicas.
         var isFull = false
         var replicaCountMax = Int.max
     }
 
     private var sessions: [NodeID: Session] = [:]
-    /// What leaders told last. It outlives their leading: the next leader has to measure first.
+    /// The last reported load of each partition. It outlives a change of leader, since the new one must measure first.
     private var loads: [PartitionID: PartitionLoad] = [:]
-    /// When this controller began to lead: brokers that it did not hear of yet count from here.
+    /// When this controller became active. Sessions of brokers that have not made contact yet count from here.
     private let start: Instant
     private let timeoutMilliseconds: Int64
     private let heartbeatMilliseconds: Int64
-    /// Since each was heard of last.
+    /// The probes of each broker since its last contact.
     private var probes: [NodeID: Probe] = [:]
 
     /// The last attempt to reach a broker that may have ended.
     private struct Probe: Sendable, Equatable {
         var epoch: BrokerEpoch
         var at: Instant
-        /// Its machine said that nobody listens there.
+        /// Whether the broker's host refused the connection.
         var isRefused = false
     }
 
@@ -78,7 +78,7 @@ public struct BrokerSessions: Sendable, Equatable {
         self.heartbeatMilliseconds = heartbeatMilliseconds
     }
 
-    /// Takes note of a sign of life.
+    /// Records a contact and renews the broker's session.
     public mutating func note(_ contact: BrokerContact, at now: Instant) {
         var session = Session(epoch: contact.epoch, lastContact: now, metadataOffset: contact.metadataOffset)
         if let known = sessions[contact.broker], known.epoch == contact.epoch {
@@ -96,7 +96,7 @@ public struct BrokerSessions: Sendable, Equatable {
         probes[contact.broker] = nil
     }
 
-    /// Takes over who was heard of, from sessions that went with a decision that was not written.
+    /// Adopts the contact times from sessions that belong to a decision which may not be written.
     public mutating func hear(asIn others: BrokerSessions) {
         for (broker, other) in others.sessions {
             var session = sessions[broker].flatMap { $0.epoch == other.epoch ? $0 : nil } ?? other
@@ -107,14 +107,14 @@ public struct BrokerSessions: Sendable, Equatable {
         }
     }
 
-    /// Forgets brokers that are not registered any more, or again, and the loads of partitions that are gone.
+    /// Drops the sessions of brokers that were unregistered or registered again, and the loads of deleted partitions.
     public mutating func follow(_ image: MetadataImage) {
         if loads.count > image.partitionCount { loads = loads.filter { image.partition($0.key) != nil } }
         sessions = sessions.filter { image.broker($0.key)?.epoch == $0.value.epoch }
         probes = probes.filter { image.broker($0.key)?.epoch == $0.value.epoch }
     }
 
-    /// Whether this controller heard of this registration within the session time-out, and its process has not ended since.
+    /// Whether this broker epoch made contact within the session timeout and its process has not ended since.
     public func isLive(_ broker: NodeID, _ epoch: BrokerEpoch, at now: Instant) -> Bool {
         guard let session = sessions[broker], session.epoch == epoch, !hasEnded(broker, epoch) else { return false }
         return deadline(after: session.lastContact) > now
@@ -126,24 +126,24 @@ public struct BrokerSessions: Sendable, Equatable {
             .sorted { (contact(with: $0), $0.id) < (contact(with: $1), $1.id) }.map(\.id)
     }
 
-    /// When a session ends, or a broker is to be looked for, unless it is heard of; nil when no broker is unfenced.
+    /// The next time a session expires or a probe is due; nil if no broker is unfenced.
     public func nextDeadline(on image: MetadataImage) -> Instant? {
         unfenced(image).map { min(sessionEnd(of: $0), probeDeadline(of: $0)) }.min()
     }
 
     // MARK: Processes that have ended
 
-    /// Brokers to look for where they answer RPC, because a heartbeat is missing; each again for every further one.
+    /// The brokers whose RPC port is to be probed because they missed a heartbeat. Each further miss repeats this.
     public func missing(on image: MetadataImage, at now: Instant) -> [BrokerRecord] {
         unfenced(image).filter { probeDeadline(of: $0) <= now }
     }
 
     public mutating func lookedFor(_ broker: BrokerRecord, at now: Instant) {
-        // What one attempt has found holds until the broker is heard of.
+        // A refused probe stays in effect until the broker makes contact.
         probes[broker.id] = Probe(epoch: broker.epoch, at: now, isRefused: hasEnded(broker.id, broker.epoch))
     }
 
-    /// Nobody listens where that broker did: its session is over, unless it was heard of since it was looked for.
+    /// Ends the session of a broker whose port refused a probe, unless it has made contact since the probe began.
     public mutating func processEnded(_ broker: NodeID, _ epoch: BrokerEpoch) {
         if probes[broker]?.epoch == epoch { probes[broker]?.isRefused = true }
     }
@@ -152,7 +152,7 @@ public struct BrokerSessions: Sendable, Equatable {
         probes[broker].map { $0.isRefused && $0.epoch == epoch } ?? false
     }
 
-    /// Half an interval after the heartbeat that is missing: one that is only late is not missing.
+    /// A probe is due half an interval after the missed heartbeat, to tolerate one that is merely late.
     private func probeDeadline(of broker: BrokerRecord) -> Instant {
         guard broker.rpc != nil else { return .distantFuture }
         let contact = contact(with: broker).advanced(byMilliseconds: heartbeatMilliseconds / 2)
@@ -160,13 +160,13 @@ public struct BrokerSessions: Sendable, Equatable {
         return max(contact, last ?? contact).advanced(byMilliseconds: heartbeatMilliseconds)
     }
 
-    /// What every other broker must have replayed before the broker may go; nil when it does not leave, or this
-    /// controller does not know yet.
+    /// The offset that every other broker must have replayed before this one may stop; nil if it is not shutting down,
+    /// or this controller does not know yet.
     func departureOffset(of broker: NodeID, _ epoch: BrokerEpoch) -> Offset? {
         sessions[broker].flatMap { $0.epoch == epoch ? $0.departureOffset : nil }
     }
 
-    /// Whether every active broker but one has replayed the log up to `offset`.
+    /// Whether every active broker except `leaving` has replayed the log up to `offset`.
     func haveReplayed(_ offset: Offset, on image: MetadataImage, besides leaving: NodeID) -> Bool {
         image.brokers().allSatisfy { broker in
             guard broker.isActive, broker.id != leaving else { return true }
@@ -175,22 +175,22 @@ public struct BrokerSessions: Sendable, Equatable {
         }
     }
 
-    /// Whether this registration has told its load since this controller became active.
+    /// Whether this broker epoch has reported its load since this controller became active.
     func knowsLoads(of broker: NodeID, _ epoch: BrokerEpoch) -> Bool {
         sessions[broker].map { $0.epoch == epoch && $0.hasToldLoads } ?? false
     }
 
-    /// Brokers that take no more replicas: their disks have no room left, or their processes no file descriptors.
+    /// Brokers that cannot take more replicas, because they are out of disk space or file descriptors.
     public func fullBrokers(on image: MetadataImage) -> Set<NodeID> {
         Set(sessions.filter { $0.value.isFull || image.replicaCount(on: $0.key) >= $0.value.replicaCountMax }.keys)
     }
 
-    /// Replicas whose files a broker can keep open, as far as it has said.
+    /// How many replicas the broker's limit of open files allows; `.max` if it has not reported that.
     func replicaCountMax(of broker: NodeID) -> Int { sessions[broker]?.replicaCountMax ?? .max }
 
-    /// What leaders told of partitions, ascending by partition.
+    /// The reported loads, sorted by partition.
     ///
-    /// - Complexity: O(n log n) in the partitions that were told of.
+    /// - Complexity: O(n log n) in the reported partitions.
     public func loads(on image: MetadataImage) -> [PartitionLoad] {
         loads.values.filter { image.partition($0.partition) != nil }.sorted { $0.partition < $1.partition }
     }

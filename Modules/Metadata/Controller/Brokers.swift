@@ -4,7 +4,7 @@ public import Primitives
 
 public enum UnregisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case unknownBroker(NodeID)
-    /// It still has replicas, of the topic named first.
+    /// The broker still has replicas. `topic` is the first of their topics by name.
     case hasReplicas(topic: String)
 }
 

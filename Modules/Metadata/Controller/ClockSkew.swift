@@ -4,7 +4,7 @@ public import Primitives
 
 /// How far the clock of one node is from that of another: `3600 s ahead of`, `3600 s behind`.
 public struct ClockSkew: CustomStringConvertible, Sendable {
-    /// Positive: ahead. The largest number when the difference is no number.
+    /// Positive if the clock is ahead; `Int64.max` if the difference overflows.
     public let milliseconds: Int64
 
     public init(milliseconds: Int64) { self.milliseconds = milliseconds }

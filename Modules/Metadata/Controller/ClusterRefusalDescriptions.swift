@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// One line for people, which says what to do where that is not plain.
+// One line for the operator, with a remedy where that is not obvious.
 
 extension RegisterBrokerRefusal: CustomStringConvertible {
     public var description: String {

@@ -3,25 +3,25 @@
 public import Primitives
 public import Settings
 
-/// What a decision may look at.
+/// The state on which a command is decided.
 public struct ControllerState: Sendable {
-    /// With everything that was decided before, durable or not.
+    /// The image with all earlier decisions, durable or not.
     public private(set) var image: MetadataImage
-    /// The controller's own, with what changed while it ran.
+    /// The controller's own settings, with dynamic overrides applied.
     public let settings: BrokerSettings
     /// Offset that the first record of the decision gets.
     public let nextOffset: Offset
-    /// When brokers were heard of last.
+    /// The brokers' sessions.
     public let sessions: BrokerSessions
     /// The controller's monotonic clock, which sessions are measured by.
     public let now: Instant
-    /// The controller's wall clock; `.none`: not known, so that no clock is compared with it.
+    /// The controller's wall clock. `.none` disables the check for clock skew.
     public let time: Timestamp
-    /// nil: not known, so that a broker of any cluster is taken.
+    /// The cluster's id. nil accepts brokers of any cluster.
     public let cluster: ClusterID?
     public let quorum: QuorumFeatures
 
-    /// - Parameter settings: As given at start; what is set dynamically in the image is put over them.
+    /// - Parameter settings: The static settings. The image's dynamic overrides are applied to them.
     public init(
         image: MetadataImage, settings: BrokerSettings, node: NodeID, nextOffset: Offset,
         sessions: BrokerSessions = BrokerSessions(), now: Instant = Instant(nanoseconds: 0),
@@ -37,7 +37,7 @@ public struct ControllerState: Sendable {
         self.quorum = quorum
     }
 
-    /// The same with an image that has moved on; settings that changed with it are not read anew.
+    /// This state with a newer image. Dynamic settings are not read again.
     func on(_ image: MetadataImage) -> ControllerState {
         var state = self
         state.image = image
@@ -45,10 +45,10 @@ public struct ControllerState: Sendable {
     }
 }
 
-/// What a command comes to: records to write, in order, and what to answer once they are durable.
+/// The result of a command: the records to write, in order, and the outcome to return once they are durable.
 public struct Decision<Outcome: Sendable>: Sendable {
     public var records: [MetadataRecord]
-    /// What the records lead to, where deciding built it; it need not be built again.
+    /// The image after `records`, if the decision has already built it.
     public private(set) var image: MetadataImage?
     public var outcome: Outcome
     /// To be noted in the sessions when the decision is taken, without waiting for the records.
@@ -66,15 +66,15 @@ public struct Decision<Outcome: Sendable>: Sendable {
     }
 }
 
-/// Something that somebody asks of the controller.
+/// A request that the controller decides.
 ///
-/// Deciding changes nothing: the records do, when they are replayed. Refusals are part of the outcome, one for each
-/// thing that was asked for. Commands and outcomes travel between nodes as JSON, so that a later version may add
-/// optional fields.
+/// Deciding changes nothing; the state changes when the records are replayed. Refusals are part of the
+/// outcome, one for each requested item. Commands and outcomes are sent between nodes as JSON, so a
+/// later version may add optional fields.
 public protocol ControllerCommand<Outcome>: Sendable, Codable {
     associatedtype Outcome: Sendable & Codable
 
-    /// Names the command between nodes; never changed, never given to another one.
+    /// Identifies the command between nodes. It must never be changed or reused.
     static var name: String { get }
 
     func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Every command there is, for whoever takes them from other nodes by their names.
+/// The list of all commands, for decoding them by name.
 public enum ControllerCommands {
     public static let all: [any ControllerCommand.Type] = [
         AllocateProducerIDs.self, AlterAccessEntries.self, AlterClientQuotas.self, AlterConfigs.self,

@@ -3,7 +3,7 @@
 public import Primitives
 public import Settings
 
-/// What the active controller does unasked, and when: soft state that begins anew with every controller.
+/// The schedule of the active controller's periodic tasks. It is soft state and restarts with every new controller.
 public struct ControllerUpkeep: Sendable {
     public enum MaintenanceTask: Sendable {
         case rebalanceLeaders(RebalanceLeaders)

@@ -7,9 +7,9 @@ internal import Settings
 /// A topic that is to have more partitions.
 public struct MorePartitions: Hashable, Sendable, Codable {
     public var topic: String
-    /// How many it is to have in all.
+    /// The new total number of partitions.
     public var totalCount: Int32
-    /// Brokers of the new partitions, chosen by hand, in order; empty: chosen by us.
+    /// The brokers of each new partition, in order. If empty, the controller chooses them.
     public var assignment: [[NodeID]]
 
     public init(topic: String, totalCount: Int32, assignment: [[NodeID]] = []) {
@@ -23,28 +23,28 @@ public enum CreatePartitionsRefusal: Error, Hashable, Sendable, Codable {
     case unknownTopic(String)
     /// The request names the topic more than once.
     case duplicate
-    /// Its partitions say who coordinates what is kept in them: their number holds for the life of the cluster.
+    /// The topic is internal. Its partition count determines the coordinators, so it can never change.
     case isInternal
     /// Partitions can only be added.
     case notMore(current: Int, asked: Int32)
     case tooManyPartitions(Int, limit: Int)
-    /// All topics together would have this many.
+    /// The cluster would have this many partitions, which is over the limit.
     case clusterIsFull(Int, limit: Int)
     case brokerIsFull(DescriptorShortage)
     case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
     /// As many assignments as new partitions are needed.
     case assignmentCount(expected: Int, found: Int)
     case invalidAssignment(AssignmentProblem)
-    /// At least one.
+    /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
 }
 
-/// Adds partitions to topics; each topic succeeds or is refused for itself.
+/// Adds partitions to topics. Each topic succeeds or is refused independently.
 public struct CreatePartitions: ControllerCommand {
     public static var name: String { "CreatePartitions" }
 
     public var topics: [MorePartitions]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ topics: [MorePartitions], validateOnly: Bool = false) {

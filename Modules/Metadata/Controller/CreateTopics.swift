@@ -4,7 +4,7 @@ public import Governance
 public import Primitives
 public import Settings
 
-/// A topic that somebody wants.
+/// A topic to create.
 public struct NewTopic: Hashable, Sendable, Codable {
     /// An entry of the topic's configuration as asked for; a null value is refused.
     public struct Config: Hashable, Sendable, Codable {
@@ -18,11 +18,11 @@ public struct NewTopic: Hashable, Sendable, Codable {
     }
 
     public var name: String
-    /// −1: as `num.partitions` says. Must be −1 with an assignment.
+    /// −1 means `num.partitions`. Must be −1 with an assignment.
     public var partitionCount: Int32
-    /// −1: as `default.replication.factor` says. Must be −1 with an assignment.
+    /// −1 means `default.replication.factor`. Must be −1 with an assignment.
     public var replicationFactor: Int16
-    /// Brokers chosen by hand; empty: chosen by us.
+    /// A manual replica assignment. If empty, the controller chooses the brokers.
     public var assignment: [ReplicaAssignment]
     public var configs: [Config]
 
@@ -38,7 +38,7 @@ public struct NewTopic: Hashable, Sendable, Codable {
     }
 }
 
-/// Brokers that somebody chose for one partition; the first one is to lead.
+/// The manually chosen brokers of one partition. The first is the preferred leader.
 public struct ReplicaAssignment: Hashable, Sendable, Codable {
     public var partition: PartitionIndex
     public var brokers: [NodeID]
@@ -86,13 +86,13 @@ extension CreatedTopic: Codable {
 public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
     case illegalName(TopicNameProblem)
     case exists(TopicID)
-    /// Another topic has this name but for `.` and `_`.
+    /// Another topic's name differs from this one only in `.` and `_`.
     case collides(with: String)
     /// The request names the topic more than once.
     case duplicate
     case invalidPartitionCount(Int32)
     case tooManyPartitions(Int, limit: Int)
-    /// All topics together would have this many.
+    /// The cluster would have this many partitions, which is over the limit.
     case clusterIsFull(Int, limit: Int)
     case brokerIsFull(DescriptorShortage)
     case invalidReplicationFactor(Int16)
@@ -102,18 +102,18 @@ public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
     case config(SettingError)
     case nullConfig(name: String)
     case duplicateConfig(name: String)
-    /// At least one.
+    /// The policies that the request violates; never empty.
     case policies([PolicyViolation])
 }
 
-/// Creates topics; each one succeeds or is refused for itself.
+/// Creates topics. Each one succeeds or is refused independently.
 public struct CreateTopics: ControllerCommand {
     public static var name: String { "CreateTopics" }
 
     public var topics: [NewTopic]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
-    /// An exception that was approved; nil, as brokers of before send it: none.
+    /// Skips the policy checks for an approved exception. nil, from an earlier version, means false.
     public var ignoresPolicies: Bool?
 
     public init(_ topics: [NewTopic], validateOnly: Bool = false, ignoresPolicies: Bool = false) {
@@ -122,7 +122,7 @@ public struct CreateTopics: ControllerCommand {
         self.ignoresPolicies = ignoresPolicies
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<CreatedTopic, CreateTopicRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -144,15 +144,15 @@ public struct CreateTopics: ControllerCommand {
     }
 }
 
-/// The topics of one request that are lawful so far.
+/// The topics of one request that have been accepted so far.
 struct TopicPlan {
     private(set) var records: [MetadataRecord] = []
     private let state: ControllerState
-    /// With the replicas of this request.
+    /// The brokers, with the replicas of this request counted in.
     private var candidates: [PlacementCandidate]
     private let configs: EffectiveConfigs
     private let check: TopicCheck?
-    /// Those of a topic without any of its own, worked out once for the whole request.
+    /// The settings of a topic without overrides, computed once for the whole request.
     private lazy var inheritedConfigs = configs.topicEntries(overrides: [])
     private var partitionCount: Int
     private var namesByCollisionKey: [String: String] = [:]

@@ -18,11 +18,11 @@ public enum DeleteTopicRefusal: Error, Hashable, Sendable, Codable {
     case unknown(TopicReference)
     /// The request names the topic more than once.
     case duplicate(TopicReference)
-    /// Nobody takes away what is on record about him.
+    /// The audit topic cannot be deleted, so that users cannot erase the record of their own actions.
     case isAudit
 }
 
-/// Deletes topics with their partitions and configuration; each one succeeds or is refused for itself.
+/// Deletes topics with their partitions and configuration. Each one succeeds or is refused independently.
 public struct DeleteTopics: ControllerCommand {
     public static var name: String { "DeleteTopics" }
 
@@ -30,7 +30,7 @@ public struct DeleteTopics: ControllerCommand {
 
     public init(_ topics: [TopicReference]) { self.topics = topics }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<DeletedTopic, DeleteTopicRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

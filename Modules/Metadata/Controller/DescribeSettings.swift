@@ -3,13 +3,13 @@
 public import Primitives
 internal import Settings
 
-/// Tells the settings that controllers decide by: a broker knows only what it was given itself.
+/// Returns the settings that the controllers decide by, which a broker cannot know from its own configuration.
 public struct DescribeSettings: ControllerCommand {
     public static var name: String { "DescribeSettings" }
 
     public init() {}
 
-    /// By the name of the setting, where its value comes from and what it hides; the one that counts first.
+    /// For each setting name, its values and their origins in order of precedence.
     public typealias Outcome = [String: [ConfigSynonym]]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

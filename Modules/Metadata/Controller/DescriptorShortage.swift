@@ -24,14 +24,14 @@ extension DescriptorShortage: CustomStringConvertible {
 }
 
 extension BrokerSessions {
-    /// nil where the broker can keep the files of `replicaCount` replicas open.
+    /// The shortage if the broker had `replicaCount` replicas; nil if it has enough file descriptors.
     func shortage(of broker: NodeID, with replicaCount: Int) -> DescriptorShortage? {
         let countMax = replicaCountMax(of: broker)
         guard replicaCount > countMax else { return nil }
         return DescriptorShortage(broker: broker, replicaCount: replicaCount, replicaCountMax: countMax)
     }
 
-    /// That of the first of `candidates` that has no file descriptors for its part of new partitions.
+    /// The shortage of the first candidate that lacks file descriptors for its share of the new partitions.
     func shortage(of candidates: [PlacementCandidate], for replicas: [[NodeID]]) -> DescriptorShortage? {
         candidates.lazy.compactMap { candidate in
             shortage(of: candidate.id, with: candidate.replicaCount + replicas.count { $0.contains(candidate.id) })

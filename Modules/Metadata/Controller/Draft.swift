@@ -3,13 +3,13 @@
 internal import Primitives
 internal import Settings
 
-/// Why a broker's replicas are in sync no longer.
+/// Why a broker's replicas leave the in-sync sets.
 enum Departure {
-    /// Its log has all that it acknowledged: it was fenced, or stopped in order.
+    /// The broker was fenced or shut down cleanly, so its log has everything that it acknowledged.
     case clean
-    /// It crashed, and acknowledging did not wait for the disk: the end of its log may be gone.
+    /// The broker crashed. If it acknowledged writes before they were durable, the end of its log may be gone.
     case unclean
-    /// It comes with another data folder.
+    /// The broker came back with a different data folder.
     case lostData
 }
 
@@ -19,7 +19,7 @@ struct Draft {
     private(set) var records: [MetadataRecord] = []
     private let inSyncReplicasMin: Int
     private let cachesWrites: Bool
-    /// `min.insync.replicas` of the topic that was asked for last: decisions go topic by topic.
+    /// Caches `min.insync.replicas` of the last topic, because decisions proceed topic by topic.
     private var lastInSyncMin: (topic: TopicID, value: Int)?
 
     init(_ state: ControllerState) {
@@ -53,9 +53,9 @@ struct Draft {
         return true
     }
 
-    /// Takes brokers out of the in-sync sets they are in, and leaderships with that.
+    /// Removes brokers from all in-sync sets, and so from leadership.
     ///
-    /// - Parameter departure: `.unclean` counts as `.clean` where every acknowledgement waited for the disks.
+    /// - Parameter departure: `.unclean` counts as `.clean` for topics whose acknowledgements wait for the disk.
     mutating func relieve(_ brokers: [NodeID], because departure: Departure) {
         let cachesByDefault = departure == .unclean && image.mayCacheWrites(byDefault: cachesWrites)
         for id in image.partitions(on: brokers) {
@@ -67,13 +67,13 @@ struct Draft {
         }
     }
 
-    /// Lets a broker that is active again lead what nobody leads.
+    /// Elects leaders for the leaderless partitions of a broker that is active again.
     mutating func revive(_ broker: NodeID) {
         for id in image.partitions(on: broker) where image.partition(id)?.leader == NodeID.none { change(id) }
     }
 
-    /// After `min.insync.replicas` changed: where fewer in-sync replicas suffice now, records are acknowledged that
-    /// eligible leaders lack.
+    /// Recomputes the eligible leaders after `min.insync.replicas` has changed. With a lower minimum, records can be
+    /// acknowledged that the eligible replicas lack.
     mutating func reviewEligibleLeaders() {
         let isConcerned = records.contains { record in
             switch record {
@@ -101,18 +101,18 @@ extension MetadataImage {
         return Set(brokers.flatMap { partitions(on: $0) }).sorted()
     }
 
-    /// `write.caching` of the topic itself; nil: not set.
+    /// The topic's own value of `write.caching`; nil if it is not set.
     fileprivate func cachesWrites(_ topic: TopicID) -> Bool? {
         self.topic(topic).flatMap { Bool.read(configValue("write.caching", of: .topic($0.name))) }
     }
 
-    /// Whether any broker may lead topics without a value of their own with `write.caching`.
+    /// Whether `write.caching` is on, on any broker, for topics that do not set it themselves.
     fileprivate func mayCacheWrites(byDefault isStatic: Bool) -> Bool {
         func value(_ resource: ConfigResource) -> Bool? { Bool.read(configValue("write.caching", of: resource)) }
         return value(.brokerDefaults) ?? isStatic || brokers().contains { value(.broker($0.id.rawValue)) == true }
     }
 
-    /// `min.insync.replicas` as set on the topic or for all brokers; nil: neither.
+    /// `min.insync.replicas` as set on the topic or cluster-wide; nil if it is set on neither.
     func inSyncReplicasMin(of topic: String) -> Int? {
         let name = "min.insync.replicas"
         return (configValue(name, of: .topic(topic)) ?? configValue(name, of: .brokerDefaults)).flatMap { Int($0) }

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A partition as people name it.
+/// A partition identified by topic name and index.
 public struct PartitionReference: Hashable, Sendable, Codable {
     public var topic: String
     public var index: PartitionIndex
@@ -15,7 +15,7 @@ public struct PartitionReference: Hashable, Sendable, Codable {
 
 public enum ElectLeaderRefusal: Error, Hashable, Sendable, Codable {
     case unknownPartition
-    /// The preferred replica leads already; or, for an unclean election, somebody leads.
+    /// The preferred replica already leads or, for an unclean election, the partition has a leader.
     case notNeeded
     /// The preferred replica is fenced or not in sync.
     case preferredNotAvailable(NodeID)
@@ -23,7 +23,7 @@ public enum ElectLeaderRefusal: Error, Hashable, Sendable, Codable {
     case noReplicaLives
 }
 
-/// An election that was asked for, and who leads.
+/// The result of a requested election.
 public struct LeaderElection: Hashable, Sendable, Codable {
     public var partition: PartitionReference
     public var leader: Result<NodeID, ElectLeaderRefusal>
@@ -39,9 +39,10 @@ public struct LeaderElection: Hashable, Sendable, Codable {
     }
 }
 
-/// Elects leaders by order: the preferred replicas, or, where nobody that may leads, whoever lives (KIP-460, 966).
+/// Elects leaders on request: the preferred replica, or any live replica for a leaderless partition (KIP-460, 966).
 ///
-/// The only way to a leader that may lack acknowledged records; each such election writes a loss manifest.
+/// This is the only way to elect a leader that may lack acknowledged records. Each such election writes
+/// a loss manifest.
 public struct ElectLeaders: ControllerCommand {
     public static var name: String { "ElectLeaders" }
 
@@ -50,10 +51,10 @@ public struct ElectLeaders: ControllerCommand {
     }
 
     public var kind: Kind
-    /// nil: all that need it.
+    /// nil selects all partitions that need an election.
     public var partitions: [PartitionReference]?
-    /// For unclean elections: whom to elect where nobody is eligible and they live, because somebody looked whose log
-    /// is longest; else the last known leader, else the first replica in order.
+    /// For unclean elections, the brokers to prefer if no replica is eligible, such as those with the longest logs. If
+    /// none of them is live, the last known leader is elected, or else the first live replica.
     public var candidates: [NodeID]?
 
     public init(_ kind: Kind, partitions: [PartitionReference]?, candidates: [NodeID]? = nil) {
@@ -62,7 +63,7 @@ public struct ElectLeaders: ControllerCommand {
         self.candidates = candidates
     }
 
-    /// In the order of the request; for all partitions by topic id and index, without those that need no election.
+    /// The results, in request order. If all partitions were selected, those that needed an election, by id.
     public typealias Outcome = [LeaderElection]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -125,7 +126,7 @@ public struct RebalanceLeaders: ControllerCommand {
 
     public init(changeCountMax: Int = 1000) { self.changeCountMax = changeCountMax }
 
-    /// How many leaders changed; fewer than allowed means that no more can.
+    /// How many leaders changed. Fewer than `changeCountMax` means that no more can be changed.
     public typealias Outcome = Int
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -142,7 +143,7 @@ public struct RebalanceLeaders: ControllerCommand {
 }
 
 extension PartitionImage {
-    /// In sync or eligible.
+    /// Whether the broker is in sync or an eligible leader replica.
     func mayLead(_ broker: NodeID) -> Bool {
         inSyncReplicas.contains(broker) || eligibleLeaderReplicas.contains(broker)
     }
@@ -165,7 +166,7 @@ extension MetadataImage {
         return self.partition(partition).map { _ in partition }
     }
 
-    /// The name of a partition that is there.
+    /// The topic name and index of a partition, which must exist.
     func reference(to id: PartitionID) -> PartitionReference {
         guard let topic = topic(id.topic) else { preconditionFailure("no topic \(id.topic)") }
         return PartitionReference(topic: topic.name, index: id.index)

@@ -8,12 +8,12 @@ internal import Settings
 
 /// Features of the cluster: what its nodes agree to write.
 public enum Features {
-    /// Format of the metadata log and of snapshots.
+    /// The format of the metadata log and of snapshots.
     ///
-    /// Level 1 is a cluster of one broker. Level 2 adds what several need: fenced registrations, eligible leaders,
-    /// reassignments, draining, losses. Level 3 adds client quotas and subscriptions to metrics of clients. Level 4 adds
-    /// credentials, roles and access rules. Level 5 adds policies of topics. Level 6 adds the settings of schema
-    /// validation. A level goes back while none of the facts that it adds is there.
+    /// Level 1 supports one broker. Level 2 adds what several brokers need: fenced registrations, eligible leaders,
+    /// reassignments, draining and losses. Level 3 adds client quotas and client metrics subscriptions. Level 4 adds
+    /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
+    /// validation. A level can be lowered as long as nothing that it added is in use.
     public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 6)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
@@ -26,19 +26,19 @@ public enum Features {
     /// From this level of `metadata` on every broker enforces the settings of schema validation.
     static let validationLevel: Int16 = 6
 
-    /// How clients take part in transactions (KIP-890). Level 2: Produce adds partitions by itself, and every end of a
-    /// transaction raises the producer's epoch. Clients look for it; brokers serve those that do not as well.
+    /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
+    /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
     public static let transactions = FeatureRange(name: "transaction.version", levelMin: 1, levelMax: 2)
 
-    /// What this version understands, sorted by name: for ApiVersions and for registration.
+    /// The features that this version supports, sorted by name, for ApiVersions and broker registration.
     ///
-    /// Kafka's other features (`metadata.version`, `group.version`, `share.version`) stand for things that are not here, so
-    /// none is claimed.
+    /// Kafka's other features (`metadata.version`, `group.version`, `share.version`) describe things that Myelin does
+    /// not have, so they are not advertised.
     public static let supported = [metadata, transactions]
 }
 
 extension MetadataImage {
-    /// Whether the facts of several brokers may be written.
+    /// Whether the records that a cluster of several brokers needs may be written.
     var allowsClusters: Bool { featureLevel(Features.metadata.name) >= Features.clusterLevel }
 
     /// Whether client quotas and subscriptions to metrics of clients may be written.
@@ -63,7 +63,7 @@ extension MetadataImage {
         configs.values.contains { entries in schemaValidationSettings.contains { entries[$0.name] != nil } }
     }
 
-    /// Whether there is anything that a metadata level cannot say.
+    /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
         if level < Features.validationLevel, hasValidationSettings { return true }
         if level < Features.policyLevel, !policies.isEmpty { return true }
@@ -72,7 +72,7 @@ extension MetadataImage {
         return level < Features.clusterLevel && hasClusterFacts
     }
 
-    /// Whether there is anything that metadata level 1 cannot say and level 2 can.
+    /// Whether the image holds anything that needs metadata level 2.
     private var hasClusterFacts: Bool {
         let brokers = brokers()
         guard brokers.count <= 1, brokers.allSatisfy({ $0.isActive && !$0.isDraining }) else { return true }
@@ -81,13 +81,13 @@ extension MetadataImage {
     }
 }
 
-/// What the voters of the metadata quorum understand, as each said when it called the active controller.
+/// The feature levels that the voters support, as each reported them when it connected to the active controller.
 public struct QuorumFeatures: Sendable {
     private let voters: VoterSet
     private let me: NodeID
     private let understood: [NodeID: [FeatureRange]]
 
-    /// - Parameter me: The controller that decides; its own levels are checked before.
+    /// - Parameter me: The deciding controller, whose own levels are checked separately.
     public init(
         _ voters: VoterSet = .empty, besides me: NodeID = .none,
         understanding understood: [NodeID: [FeatureRange]] = [:]
@@ -97,7 +97,7 @@ public struct QuorumFeatures: Sendable {
         self.understood = understood
     }
 
-    /// A voter that does not understand a level, or has not been heard of.
+    /// The first voter that does not support the level, or has not reported its features.
     func voter(without level: Int16, of name: String) -> NodeID? {
         voters.voters.first { voter in
             voter.id != me && understood[voter.id]?.contains { $0.name == name && $0.contains(level) } != true
@@ -107,12 +107,12 @@ public struct QuorumFeatures: Sendable {
 
 /// A feature whose level is to change.
 public struct FeatureUpdate: Hashable, Sendable, Codable {
-    /// What a request allows to happen; the words are Kafka's (KIP-584).
+    /// Which changes of level a request allows. The names are Kafka's (KIP-584).
     public enum Direction: String, Sendable, Codable {
         case upgrade
-        /// Down as well, unless something would be lost.
+        /// Also allows a downgrade that loses nothing.
         case safeDowngrade
-        /// Down even with a loss, which no feature here allows.
+        /// Also allows a downgrade that loses data, which no feature here supports.
         case unsafeDowngrade
     }
 
@@ -131,31 +131,31 @@ public struct FeatureUpdate: Hashable, Sendable, Codable {
 public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
     case unknownFeature(String)
     case unsupportedLevel(Int16, supported: FeatureRange)
-    /// A registered broker would not understand it.
+    /// A registered broker does not support the level.
     case unsupportedByBroker(NodeID)
-    /// A voter of the metadata quorum would not understand it and go out of service, or is not there to say.
+    /// A voter does not support the level and would go out of service, or has not reported its features.
     case unsupportedByController(NodeID)
-    /// The request does not allow to go down.
+    /// The request does not allow a downgrade.
     case downgrade(current: Int16)
-    /// The metadata holds facts that the lower level cannot say, such as a second broker.
+    /// The metadata holds something that the lower level cannot represent, such as a second broker.
     case factsInUse(current: Int16)
-    /// No feature can go down with a loss.
+    /// No feature supports an unsafe downgrade.
     case unsafeDowngrade
     /// The request names the feature more than once.
     case duplicate
-    /// The metadata log cannot be without a format.
+    /// The feature is required and cannot be turned off.
     case required
 }
 
-/// Raises or lowers levels of features; each one succeeds or is refused for itself.
+/// Raises or lowers feature levels. Each update succeeds or is refused independently.
 ///
-/// After `myelin.metadata` went down a snapshot must be written before an older version reads the folder: the log
-/// before it has records of the higher level.
+/// After `myelin.metadata` is lowered, a snapshot must be written before an older version opens the folder, because the
+/// log still has records of the higher level.
 public struct UpdateFeatures: ControllerCommand {
     public static var name: String { "UpdateFeatures" }
 
     public var updates: [FeatureUpdate]
-    /// Answer as if, and write nothing.
+    /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(_ updates: [FeatureUpdate], validateOnly: Bool = false) {
@@ -163,7 +163,7 @@ public struct UpdateFeatures: ControllerCommand {
         self.validateOnly = validateOnly
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, UpdateFeatureRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -218,9 +218,9 @@ public struct UpdateFeatures: ControllerCommand {
 }
 
 extension ControllerState {
-    /// Writes `min.insync.replicas` down for all brokers and takes it from single ones.
+    /// Sets `min.insync.replicas` cluster-wide and removes the values of individual brokers.
     ///
-    /// Who is eligible to lead hangs on it, so controller and leaders must read the same number (KIP-966).
+    /// Leader eligibility depends on it, so the controller and the leaders must use the same number (KIP-966).
     fileprivate func agreedInSyncMin() -> [MetadataRecord] {
         let name = BrokerKey<Int>.inSyncReplicasMinDefault.name
         var records = image.brokers().map(\.id.rawValue).filter { image.configValue(name, of: .broker($0)) != nil }

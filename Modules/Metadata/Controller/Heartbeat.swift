@@ -2,15 +2,15 @@
 
 public import Primitives
 
-/// What a broker is to do after a heartbeat.
+/// The controller's answer to a heartbeat.
 public struct BrokerStatus: Hashable, Sendable, Codable {
-    /// It has replayed its own registration.
+    /// Whether the broker has replayed its own registration.
     public var isCaughtUp: Bool
-    /// It leads nothing and clients are not told of it.
+    /// Whether the broker is fenced: it leads nothing and is hidden from clients.
     public var isFenced: Bool
-    /// Others lead what it led and know it: it may go.
+    /// Whether the broker may stop, because its partitions have new leaders and the other brokers know it.
     public var shouldShutDown: Bool
-    /// The controller knows nothing of its load: the next report is to begin anew. nil, from an earlier version: no.
+    /// Whether the controller needs a full load report. nil means false.
     public var wantsLoads: Bool?
 
     public init(isCaughtUp: Bool, isFenced: Bool, shouldShutDown: Bool, wantsLoads: Bool? = nil) {
@@ -22,13 +22,13 @@ public struct BrokerStatus: Hashable, Sendable, Codable {
 }
 
 public enum BrokerHeartbeatRefusal: Error, Hashable, Sendable, Codable {
-    /// Nobody registered, or the broker was unregistered since.
+    /// The broker never registered, or has been unregistered.
     case unknownBroker(NodeID)
     /// Another process registered with this id since.
     case staleEpoch(current: BrokerEpoch)
 }
 
-/// A sign of life of a broker (KIP-631). Writes only when the broker's standing changes.
+/// A broker's heartbeat (KIP-631). It writes records only when the broker's state changes.
 public struct BrokerHeartbeat: ControllerCommand {
     public static var name: String { "BrokerHeartbeat" }
 
@@ -38,13 +38,14 @@ public struct BrokerHeartbeat: ControllerCommand {
     public var metadataOffset: Offset
     /// The broker cannot serve now.
     public var wantsFence: Bool
-    /// The broker is stopping and asks to be let go.
+    /// The broker is stopping and asks for a controlled shutdown.
     public var wantsShutdown: Bool
-    /// What has changed in the load of the partitions it leads; nil: nothing.
+    /// The changes in the load of the partitions that the broker leads; nil if there are none.
     public var loads: LoadReport?
-    /// Its disk has no room left: it reads and leads on, and takes no replicas. nil, from an earlier version: not known.
+    /// Whether the broker's disk is full. It still serves reads and leads, but takes no new replicas. nil, from an
+    /// earlier version, means unknown.
     public var isFull: Bool?
-    /// Replicas whose files it can keep open; nil, from an earlier version: not known.
+    /// How many replicas the broker's limit of open files allows. nil, from an earlier version, means unknown.
     public var replicaCountMax: Int?
 
     public init(
@@ -86,7 +87,7 @@ public struct BrokerHeartbeat: ControllerCommand {
     /// The offset of a registration is its epoch.
     private var isCaughtUp: Bool { metadataOffset.rawValue > epoch.rawValue }
 
-    /// Leaderships go first; the broker goes when every other one has replayed that.
+    /// Moves the broker's leaderships away, and lets it stop once every other broker has replayed that.
     private func depart(_ known: BrokerRecord, _ state: ControllerState) -> Decision<Outcome> {
         guard !known.isFenced else { return status(on: state, isFenced: true, shouldShutDown: true) }
         var draft = Draft(state)
@@ -118,9 +119,9 @@ public struct BrokerHeartbeat: ControllerCommand {
     }
 }
 
-/// Fences brokers that were not heard of for too long: others lead what they led.
+/// Fences brokers whose session has expired, and elects new leaders for their partitions.
 ///
-/// Submitted by the controller itself when `BrokerSessions.expired` names some. One that was heard of since stays.
+/// The controller submits this itself for `BrokerSessions.expired`. A broker that has made contact since is skipped.
 public struct FenceBrokers: ControllerCommand {
     public static var name: String { "FenceBrokers" }
 
@@ -128,7 +129,7 @@ public struct FenceBrokers: ControllerCommand {
 
     public init(_ brokers: [NodeID]) { self.brokers = brokers }
 
-    /// Those that were fenced, in the order of the request.
+    /// The brokers that were fenced, in request order.
     public typealias Outcome = [NodeID]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {

@@ -5,11 +5,11 @@ internal import Settings
 
 /// Topics that the brokers keep their own state in.
 public enum InternalTopic: String, Sendable, CaseIterable, Codable {
-    /// Who did what to the cluster, who logged in, and who was refused.
+    /// The audit log of administrative actions, logins and refusals.
     case audit = "__audit"
     /// Committed offsets and members of consumer groups.
     case consumerOffsets = "__consumer_offsets"
-    /// What unclean elections lost, one record for each, the newest of a key holds.
+    /// What unclean elections lost, with one key per election. The newest record of a key is valid.
     case lossManifest = "__loss_manifest"
     /// Transactional ids, their producers and transactions.
     case transactionState = "__transaction_state"
@@ -19,11 +19,11 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
     /// Whether clients are told that the topic is internal.
     public static func isInternal(_ name: String) -> Bool { InternalTopic(rawValue: name) != nil }
 
-    /// The topic as its settings want it, with no more replicas than there are brokers.
+    /// The topic as the settings define it, with no more replicas than there are brokers.
     package func definition(on state: ControllerState) -> NewTopic {
         switch self {
         case .audit:
-            // In one order, and kept for a year unless somebody says otherwise.
+            // One partition keeps the events in order. They are retained for a year by default.
             definition(
                 on: state, partitions: 1, replicationFactor: .offsetsTopicReplicationFactor,
                 segmentBytes: .offsetsTopicSegmentBytes,
@@ -36,7 +36,7 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
                 on: state, partitions: state.settings[.offsetsTopicPartitions],
                 replicationFactor: .offsetsTopicReplicationFactor, segmentBytes: .offsetsTopicSegmentBytes)
         case .lossManifest:
-            // Losses are few, and whoever reads them wants them in order.
+            // One partition is enough for the rare losses, and keeps them in order.
             definition(
                 on: state, partitions: 1, replicationFactor: .offsetsTopicReplicationFactor,
                 segmentBytes: .offsetsTopicSegmentBytes)
@@ -64,7 +64,7 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
     }
 }
 
-/// Makes sure that an internal topic exists; the first one who needs it asks.
+/// Creates an internal topic unless it exists. A broker submits this when it first needs the topic.
 public struct EnsureInternalTopic: ControllerCommand {
     public static var name: String { "EnsureInternalTopic" }
 
@@ -87,18 +87,18 @@ public struct EnsureInternalTopic: ControllerCommand {
     }
 }
 
-/// Gives internal topics the replicas that their settings want, as brokers join; they never get fewer.
+/// Adds replicas to internal topics as brokers join, up to the configured replication factor. It never removes any.
 ///
-/// A cluster that began with one broker comes to three this way without anybody's doing.
+/// In a cluster that began with one broker, the internal topics thus reach three replicas automatically.
 public struct RaiseInternalReplication: ControllerCommand {
     public static var name: String { "RaiseInternalReplication" }
 
-    /// Most partitions that may be in motion for it.
+    /// The maximum number of reassignments that one command starts.
     public var changeCountMax: Int
 
     public init(changeCountMax: Int = 100) { self.changeCountMax = changeCountMax }
 
-    /// How many partitions begin to get replicas.
+    /// The number of reassignments started.
     public typealias Outcome = Int
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -122,7 +122,7 @@ public struct RaiseInternalReplication: ControllerCommand {
 }
 
 extension MetadataImage {
-    /// More replicas behind those that are there: in racks of their own where there are any, on the emptiest brokers.
+    /// Appends brokers to `replicas` up to `count`, preferring unused racks and then the brokers with fewest replicas.
     fileprivate func extended(_ replicas: [NodeID], to count: Int) -> [NodeID] {
         var replicas = replicas
         while replicas.count < count {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The outcome of a command that answers nothing but that it was done.
+/// The outcome of a command that has no result other than success.
 public struct Done: Hashable, Sendable, Codable {
     public init() {}
 }

@@ -4,19 +4,19 @@ internal import Primitives
 
 /// How the leader of a partition is chosen.
 enum Election {
-    /// The present leader stays while it may.
+    /// Keeps the current leader as long as it is in sync and active.
     case ifNeeded
-    /// The first replica leads if it may.
+    /// Elects the first replica if it is in sync and active.
     case preferred
-    /// Somebody leads, even one that may lack acknowledged records: one of these if it lives.
+    /// Elects any live replica if necessary, even one that may lack acknowledged records, preferring the given ones.
     case unclean(preferring: [NodeID])
 }
 
-/// What is to become of one partition; works out everything that follows from it (KIP-966).
+/// A change of one partition, from which the new leader, in-sync set and eligible replicas are derived (KIP-966).
 ///
-/// A leader is in sync when it is chosen, else eligible; only an unclean election takes another. When fewer replicas
-/// are in sync than `min.insync.replicas`, nothing is acknowledged, so those that left since have all that was: they
-/// are eligible.
+/// The leader is chosen from the in-sync replicas, or else from the eligible ones; only an unclean election picks
+/// another. Nothing is acknowledged while fewer than `min.insync.replicas` are in sync, so the replicas that left since
+/// then have every acknowledged record and are eligible.
 struct PartitionChange {
     let id: PartitionID
     let before: PartitionImage
@@ -29,7 +29,7 @@ struct PartitionChange {
     var isConfirmed = false
     /// Replicas that may lack acknowledged records, and so are not eligible.
     private var untrusted: [NodeID] = []
-    /// Replicas that have nothing any more.
+    /// Replicas that have lost all their data.
     private var emptied: [NodeID] = []
 
     init(id: PartitionID, before: PartitionImage) {
@@ -41,9 +41,9 @@ struct PartitionChange {
         removing = before.removingReplicas
     }
 
-    /// Takes a broker out of the in-sync set, and out of the eligible ones when it cannot be trusted.
+    /// Removes a broker from the in-sync set, and from the eligible replicas if it may lack acknowledged records.
     ///
-    /// After a crash that may have taken acknowledged records, the last one stays eligible: nobody has more than it.
+    /// After a crash the last remaining replica stays eligible, because no other replica has more.
     mutating func remove(_ broker: NodeID, because departure: Departure) {
         inSync.removeAll { $0 == broker }
         let hasOthers = (inSync + before.eligibleLeaderReplicas).contains { $0 != broker && !untrusted.contains($0) }
@@ -57,7 +57,7 @@ struct PartitionChange {
     }
 
     /// - Parameters:
-    ///   - inSyncMin: `min.insync.replicas`; no more than there are replicas are asked for.
+    ///   - inSyncMin: `min.insync.replicas`, which is capped at the number of replicas.
     ///   - isActive: Whether a broker may lead.
     /// - Returns: nil when nothing changes.
     func record(inSyncMin: Int, isActive: (NodeID) -> Bool) -> PartitionChangeRecord? {
@@ -76,13 +76,13 @@ struct PartitionChange {
         return PartitionChangeRecord(id: id, from: before, to: after)
     }
 
-    /// Whether replicas could leave now that no leader has let go: it may still be taking over what they have, and says when it
-    /// is done.
+    /// Whether completing the reassignment must wait for the leader's confirmation, because the leader may still be
+    /// copying records from the departing replicas.
     private var awaitsLeader: Bool {
         (before.isReassigning || !removing.isEmpty) && adding.allSatisfy(before.inSyncReplicas.contains)
     }
 
-    /// The replicas that leave go once all that come are in sync, and enough stay in sync for producers to go on.
+    /// Drops the departing replicas once all new ones are in sync and enough stay in sync for producers to continue.
     private func completeReassignment(of partition: inout PartitionImage, inSyncMin: Int) {
         guard partition.isReassigning else { return }
         let staying = partition.replicas.filter { !removing.contains($0) }
@@ -123,8 +123,8 @@ struct PartitionChange {
 }
 
 extension PartitionImage {
-    /// The first eligible replica; else, by order, one that the order prefers, the last known leader, or the first
-    /// replica. It alone is then in sync.
+    /// Elects the first eligible replica. An unclean election falls back to a preferred candidate, the last known
+    /// leader, or the first live replica. The new leader is then the only in-sync replica.
     fileprivate mutating func electOutOfSync(_ election: Election, isActive: (NodeID) -> Bool) {
         var elected = replicas.first { eligibleLeaderReplicas.contains($0) && isActive($0) }
         if elected == nil, case .unclean(let preferred) = election {

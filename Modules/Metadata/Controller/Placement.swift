@@ -6,9 +6,9 @@ public import Primitives
 public struct PlacementCandidate: Hashable, Sendable {
     public let id: NodeID
     public let rack: String?
-    /// Replicas that it has already: of brokers in turn, the one with fewer comes first.
+    /// How many replicas the broker has. Brokers with fewer are chosen first.
     public internal(set) var replicaCount: Int
-    /// Partitions that it leads already, which decides where replicas are even: so leaders are, and none has to move.
+    /// How many partitions the broker leads. This breaks ties, so that leaders are balanced without later moves.
     public internal(set) var leaderCount: Int
 
     public init(id: NodeID, rack: String?, replicaCount: Int = 0, leaderCount: Int = 0) {
@@ -21,16 +21,16 @@ public struct PlacementCandidate: Hashable, Sendable {
 
 /// Spreads the replicas of partitions over racks, and over the brokers of each rack.
 ///
-/// Racks take turns, and inside a rack brokers do, those with the fewest replicas first; so one topic is spread
-/// evenly however full the brokers are, and what does not divide evenly goes where there is room. Leaders have turns
-/// of their own, and followers fall one behind with every round, so that what one broker leads is followed by all
-/// others. Replicas of a partition share a rack only when there are more replicas than racks, and never a broker.
+/// Racks are used round-robin, and so are the brokers in a rack, starting with those that have the fewest replicas. One
+/// topic is thus spread evenly however full the brokers are, and any remainder goes to the emptiest. Leaders rotate
+/// separately, and followers shift by one each round, so that one broker's partitions are followed by all the others.
+/// Replicas of a partition never share a broker, and share a rack only if there are more replicas than racks.
 public struct Placement: Sendable {
     fileprivate struct Rack {
         let brokers: [NodeID]
-        /// Who leads next.
+        /// The index of the broker that gets the next leader.
         var leader = 0
-        /// Who follows next.
+        /// The index of the broker that gets the next follower.
         var follower = 0
     }
 
@@ -38,8 +38,8 @@ public struct Placement: Sendable {
     private var firstRack: Int
 
     /// - Parameters:
-    ///   - candidates: At least one. Brokers that name no rack share one.
-    ///   - entropy: Chooses among equals where the turns begin, so that topics of one partition do not all land on
+    ///   - candidates: At least one. Brokers without a rack count as one rack.
+    ///   - entropy: Picks the starting point among equal brokers, so that single-partition topics do not all land on
     ///     the same broker.
     public init(over candidates: [PlacementCandidate], using entropy: inout Entropy) {
         precondition(!candidates.isEmpty, "no broker to place replicas on")
@@ -93,7 +93,7 @@ extension Placement.Rack {
 }
 
 extension [PlacementCandidate] {
-    /// Ids of neighbours with the same rack.
+    /// The broker ids, grouped into runs with the same rack.
     fileprivate func chunkedByRack() -> [[NodeID]] {
         var chunks: [[NodeID]] = []
         for (index, candidate) in enumerated() {

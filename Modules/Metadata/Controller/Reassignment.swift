@@ -2,10 +2,10 @@
 
 public import Primitives
 
-/// Where somebody wants a partition to be.
+/// The requested replicas of one partition.
 public struct Reassignment: Hashable, Sendable, Codable {
     public var partition: PartitionReference
-    /// In order of preference; nil: back to where it was, as long as it is under way.
+    /// The target replicas in order of preference; nil cancels a running reassignment.
     public var replicas: [NodeID]?
 
     public init(_ partition: PartitionReference, to replicas: [NodeID]?) {
@@ -19,18 +19,18 @@ public enum ReassignmentRefusal: Error, Hashable, Sendable, Codable {
     /// The request names the partition more than once.
     case duplicate
     case invalidAssignment(AssignmentProblem)
-    /// The request does not allow another number of replicas.
+    /// The request does not allow changing the replication factor.
     case replicationFactor(current: Int, asked: Int)
-    /// There is nothing to take back.
+    /// There is no reassignment to cancel.
     case notUnderWay
     /// Every replica with all acknowledged records would leave.
     case losesInSyncReplicas
     case brokerIsFull(DescriptorShortage)
 }
 
-/// Begins, replaces or takes back moves of partitions (KIP-455); each one succeeds or is refused for itself.
+/// Starts, replaces or cancels partition reassignments (KIP-455). Each one succeeds or is refused independently.
 ///
-/// The replicas that come are added to those that are there. Once they are in sync, the ones that leave go.
+/// The new replicas are added first. Once they are in sync, the departing replicas are removed.
 public struct AlterPartitionReassignments: ControllerCommand {
     public static var name: String { "AlterPartitionReassignments" }
 
@@ -43,7 +43,7 @@ public struct AlterPartitionReassignments: ControllerCommand {
         self.allowsReplicationFactorChange = allowsReplicationFactorChange
     }
 
-    /// In the order of the request.
+    /// The results, in request order.
     public typealias Outcome = [Result<Done, ReassignmentRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
@@ -81,7 +81,7 @@ public struct AlterPartitionReassignments: ControllerCommand {
         return Done()
     }
 
-    /// Whether a replica with all acknowledged records stays. One that lives counts before those that may never come back.
+    /// Whether a replica with all acknowledged records stays. If any such replica is live, a live one must stay.
     private func keepsWholeReplica(_ wanted: PartitionChange, _ image: MetadataImage) -> Bool {
         let whole = wanted.before.inSyncReplicas + wanted.before.eligibleLeaderReplicas
         let living = whole.filter(image.isActive)
@@ -105,7 +105,7 @@ public struct AlterPartitionReassignments: ControllerCommand {
 }
 
 extension PartitionChange {
-    /// Begins a move, or turns one that is under way elsewhere.
+    /// Starts a reassignment, or changes the target of a running one.
     mutating func reassign(to target: [NodeID]) {
         let present = before.settledReplicas
         adding = target.filter { !present.contains($0) }
@@ -131,12 +131,13 @@ extension PartitionImage {
 
 public enum DrainBrokerRefusal: Error, Hashable, Sendable, Codable {
     case unknownBroker(NodeID)
-    /// The other brokers are too few for a partition that the broker has.
+    /// Too few other brokers remain for one of this broker's partitions.
     case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
     case levelTooLow(Int16, needed: Int16)
 }
 
-/// Marks a broker as draining, or no longer: it gets no new replicas, and `BalanceStep` moves those it has elsewhere.
+/// Starts or stops draining a broker. A draining broker gets no new replicas, and `BalanceStep` moves
+/// its replicas away.
 public struct DrainBroker: ControllerCommand {
     public static var name: String { "DrainBroker" }
 

@@ -4,7 +4,7 @@ internal import Governance
 internal import Primitives
 internal import Settings
 
-// One line for people, without the name of the thing asked for: that stands beside it in every answer.
+// One line for the user. It omits the name of the resource, which every response already shows beside it.
 
 extension AssignmentProblem: CustomStringConvertible {
     public var description: String {

@@ -7,25 +7,25 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case noListener
     /// Two listeners have one name.
     case listenerTwice(String)
-    /// A name, host or rack that clients could not be told.
+    /// A listener name, host or rack is too long to send to clients.
     case tooLong(byteCount: Int, limit: Int)
     /// A finalized feature has a level that the broker does not understand.
     case unsupportedFeature(name: String, level: Int16, supported: FeatureRange?)
     case wrongCluster(found: ClusterID, expected: ClusterID)
-    /// Another process with this id was heard of within the session time-out.
+    /// Another process with this id has made contact within the session timeout.
     case duplicateID(NodeID)
     /// Another broker registered with the same data folder: one of the two is a copy.
     case copiedDirectory(of: NodeID)
     /// Positive: the broker's clock is ahead of the controller's.
     case clockSkew(milliseconds: Int64, limit: Int64)
-    /// A second broker needs facts that the cluster's metadata level does not have.
+    /// The cluster's metadata level does not support a second broker.
     case levelTooLow(Int16, needed: Int16)
 }
 
-/// Makes a broker known, or known again after a start.
+/// Registers a broker, for the first time or after a restart.
 ///
-/// It is fenced until a heartbeat says that it has replayed its own registration (KIP-631), and no replica of it is
-/// in sync. With metadata level 1 a cluster has one broker, which is live at once.
+/// The broker is fenced, and none of its replicas is in sync, until a heartbeat shows that it has replayed its own
+/// registration (KIP-631). At metadata level 1 the cluster has only one broker, which is unfenced at once.
 /// - SeeAlso: docs/decisions/0013-elections-and-in-sync-sets.md
 public struct RegisterBroker: ControllerCommand {
     public static var name: String { "RegisterBroker" }
@@ -39,9 +39,9 @@ public struct RegisterBroker: ControllerCommand {
     /// The cluster that the broker's data folder belongs to; nil for a new folder.
     public var cluster: ClusterID?
     public var directory: IncarnationID?
-    /// The epoch of the broker's registration before, when it stopped in order; nil after a crash.
+    /// The broker's previous epoch if it shut down cleanly; nil after a crash.
     public var previousEpoch: BrokerEpoch?
-    /// The broker's wall clock; `.none`: do not compare.
+    /// The broker's wall clock. `.none` disables the check for clock skew.
     public var time: Timestamp
 
     public init(
@@ -85,7 +85,8 @@ public struct RegisterBroker: ControllerCommand {
             followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false)
     }
 
-    /// Gives what the broker led to others; one that is alone leads it again, in a new epoch as every start of it needs.
+    /// Moves the restarted broker's leaderships to others. At metadata level 1 it keeps them, with the new leader epoch
+    /// that every restart requires.
     private func resume(after known: BrokerRecord, in draft: inout Draft) {
         guard !draft.image.allowsClusters else { return draft.relieve([id], because: departure(of: known)) }
         for partition in draft.image.partitions(on: id) {
@@ -119,7 +120,7 @@ extension RegisterBroker {
         return longest > Self.textByteCountMax ? .tooLong(byteCount: longest, limit: Self.textByteCountMax) : nil
     }
 
-    /// Longer than any name of a host.
+    /// The limit for listener names, hosts and racks. It exceeds any valid host name.
     private static let textByteCountMax = 1_000
 
     private func identityRefusal(on state: ControllerState) -> RegisterBrokerRefusal? {

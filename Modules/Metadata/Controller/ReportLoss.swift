@@ -5,20 +5,20 @@ public import Primitives
 public enum ReportLossRefusal: Error, Hashable, Sendable, Codable {
     /// No unclean election began this epoch.
     case unknownLoss
-    /// An account that ends before it begins.
+    /// The account's end offset is before its start offset.
     case impossibleAccount
 }
 
-/// Adds to a loss manifest what only one broker knows. What is known already changes nothing, so a report may come twice.
+/// Adds one broker's knowledge to a loss manifest. Known facts change nothing, so a report may be repeated.
 public struct ReportLoss: ControllerCommand {
     public static var name: String { "ReportLoss" }
 
     public enum Fact: Hashable, Sendable, Codable {
         /// From a leader: where the log ended when the epoch began, and the highest high watermark it knows.
         case began(logEnd: Offset, highWatermark: Offset?)
-        /// From a replica, before it gives anything up.
+        /// From a replica, before it truncates its log.
         case held(ReplicaAccount)
-        /// From a coordinator of groups.
+        /// From a group coordinator: the groups that had committed offsets in the lost range.
         case committed([TouchedGroup], leftOutCount: Int32)
     }
 

@@ -4,15 +4,15 @@ public import Governance
 public import Primitives
 internal import Settings
 
-/// Tells what breaks the policies, and changes nothing.
+/// Reports policy violations without changing anything.
 public struct TestPolicies: ControllerCommand {
     public static var name: String { "TestPolicies" }
-    /// Violations that one answer tells.
+    /// The maximum number of violations in one answer.
     public static let violationCountMax = 1_000
 
-    /// nil: the topics that there are.
+    /// A planned topic to test; nil tests all existing topics.
     public var topic: NewTopic?
-    /// Policies that are planned, each in place of the one of its name.
+    /// Policies to test as if they were set. Each replaces any existing policy of the same name.
     public var planned: [TopicPolicy]
 
     public init(_ topic: NewTopic? = nil, planned: [TopicPolicy] = []) {
@@ -21,9 +21,9 @@ public struct TestPolicies: ControllerCommand {
     }
 
     public struct Outcome: Hashable, Sendable, Codable {
-        /// By topic, then policy; the first `violationCountMax`.
+        /// The first `violationCountMax` violations, sorted by topic and then by policy.
         public var violations: [PolicyViolation]
-        /// How many there are in all.
+        /// The total number of violations.
         public var count: Int
     }
 
@@ -40,7 +40,7 @@ public struct TestPolicies: ControllerCommand {
 }
 
 extension TopicCheck {
-    /// What a topic would break, with the cluster's defaults in place of what it does not say.
+    /// The violations of a planned topic, with the cluster's defaults for the values that it omits.
     fileprivate func violations(_ topic: NewTopic, on state: ControllerState) -> [PolicyViolation] {
         let partitionCount = topic.partitionCount == -1 ? state.settings[.numPartitions] : Int(topic.partitionCount)
         let factor =

@@ -3,10 +3,10 @@
 internal import Governance
 internal import Primitives
 
-/// The policies that topics of one command are checked by.
+/// Checks the topics of one command against the policies.
 struct TopicCheck {
     private let policies: [TopicPolicy]
-    /// What topics have that set nothing themselves, of the settings that rules are about.
+    /// The default values of the settings that the rules refer to.
     private let inherited: [String: String]
 
     init(_ state: ControllerState, _ policies: [TopicPolicy]) {
@@ -19,7 +19,7 @@ struct TopicCheck {
         self.inherited = inherited
     }
 
-    /// What a new topic breaks. Topics of the cluster itself break nothing.
+    /// The violations of a new topic. Internal topics are exempt.
     func violations(
         _ name: String, partitionCount: Int, replicationFactor: Int, _ configs: [(name: String, value: String)],
         changing changed: Set<PolicySubject>? = nil
@@ -31,9 +31,9 @@ struct TopicCheck {
         return policies.flatMap { $0.violations(of: topic, changing: changed) }
     }
 
-    /// What a topic breaks that is there.
+    /// The violations of an existing topic.
     ///
-    /// - Parameter records: A change of it that is planned: then only what it changes counts.
+    /// - Parameter records: A planned change of the topic. If given, only the changed subjects are checked.
     func violations(
         _ topic: TopicImage, in image: MetadataImage, after records: [MetadataRecord]? = nil
     ) -> [PolicyViolation] {
@@ -61,7 +61,7 @@ struct TopicCheck {
 }
 
 extension MetadataImage {
-    /// Whether topics cannot have this name, whatever else they are like.
+    /// Whether a policy forbids this topic name, regardless of the topic's other properties.
     public func policiesForbid(_ name: String) -> Bool {
         guard !InternalTopic.isInternal(name) else { return false }
         let topic = PlannedTopic(name: name, partitionCount: 0, replicationFactor: 0)
@@ -70,6 +70,6 @@ extension MetadataImage {
 }
 
 extension ControllerState {
-    /// nil where there is nothing to check.
+    /// nil if there are no policies.
     var topicCheck: TopicCheck? { image.policies.isEmpty ? nil : TopicCheck(self, image.policies) }
 }

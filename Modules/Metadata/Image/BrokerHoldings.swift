@@ -3,7 +3,7 @@
 internal import HashTreeCollections
 internal import Primitives
 
-/// Which replicas a broker has, so that what concerns one broker need not look at all partitions.
+/// An index of one broker's replicas, so that work on one broker need not scan all partitions.
 struct BrokerHoldings: Equatable, Sendable {
     /// Indexes of partitions, ascending; no topic has an empty list.
     private var indexes: TreeDictionary<TopicID, [PartitionIndex]> = [:]
@@ -25,7 +25,7 @@ struct BrokerHoldings: Equatable, Sendable {
         return partitions
     }
 
-    /// - Complexity: O(1) for an index behind all others of the topic, which is how topics are made.
+    /// - Complexity: O(1) for an index above all others of the topic, which is the case when topics are created.
     mutating func insert(_ id: PartitionID) {
         replicaCount += 1
         indexes[id.topic, default: []].insertSorted(id.index)
@@ -50,7 +50,7 @@ extension [PartitionIndex] {
         remove(at: position)
     }
 
-    /// Of the first element that is not less.
+    /// The position of the first element that is not less than `index`.
     private func position(of index: PartitionIndex) -> Int {
         var (low, high) = (0, count)
         while low < high {

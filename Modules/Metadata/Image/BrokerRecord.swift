@@ -30,15 +30,16 @@ public struct BrokerRecord: Hashable, Sendable {
     public var features: [FeatureRange]
     /// A fenced broker leads nothing and is not shown to clients.
     public var isFenced: Bool
-    /// nil: it was registered by a version that had none, or has no RPC.
+    /// nil if the broker has no RPC port, or was registered by a version without one.
     public var rpc: RPCEndpoint?
-    /// Names its data folder; another one than before means that the old data is gone. nil: not told.
+    /// The id of the broker's data folder, if reported. A different id than before means that the old data is gone.
     public var directory: IncarnationID?
-    /// It leads nothing any more and leaves as soon as the others know.
+    /// Whether the broker has given up its leaderships and will stop as soon as the other brokers know that.
     public var isInControlledShutdown: Bool
-    /// It gets no replicas and is relieved of those it has.
+    /// Whether the broker gets no new replicas and its current ones are being moved away.
     public var isDraining: Bool
-    /// The registration before this one ended in order, and nothing was lost since: an older copy of its data folder cannot say so.
+    /// Whether the previous registration ended in a clean shutdown and nothing was lost since. An older copy of the
+    /// data folder cannot claim this.
     public var followsOrderlyStop: Bool
 
     public init(
@@ -61,6 +62,6 @@ public struct BrokerRecord: Hashable, Sendable {
         self.followsOrderlyStop = followsOrderlyStop
     }
 
-    /// Whether it may lead and be in sync: not fenced, and not about to leave.
+    /// Whether the broker may lead and be in sync: it is neither fenced nor shutting down.
     public var isActive: Bool { !isFenced && !isInControlledShutdown }
 }

@@ -6,7 +6,7 @@ internal import Primitives
 ///
 /// Numbers ascend. A field that has its default value is left out by the caller, so equal records have equal bytes.
 struct FieldWriter {
-    /// Lent by the caller and taken back, so that a record needs no memory of its own.
+    /// The caller swaps its own writer in and out, so that encoding a record needs no separate buffer.
     var writer = ByteWriter()
     private var lastNumber: UInt32 = 0
 
@@ -47,13 +47,13 @@ struct FieldWriter {
         writer.writeInteger(low)
     }
 
-    /// Eight bytes as IEEE 754 has them, the highest first.
+    /// Writes eight bytes: IEEE 754, big-endian.
     mutating func number(_ number: UInt32, _ value: Double) {
         begin(number, byteCount: 8)
         writer.writeInteger(value.bitPattern)
     }
 
-    /// Present means true.
+    /// Writes an empty field for true and nothing for false.
     mutating func flag(_ number: UInt32, _ value: Bool) {
         if value { begin(number, byteCount: 0) }
     }
@@ -82,14 +82,14 @@ struct FieldWriter {
     }
 }
 
-/// Reads numbered fields in any number; those that nobody asks for are ones of a later version and are skipped.
+/// Reads numbered fields. Fields that the caller does not ask for, such as those of a later version, are skipped.
 struct FieldReader {
     private let bytes: SharedBytes
     /// Where `bytes` begin in the whole record, for error positions.
     private let base: Int
     private var ranges: [(number: UInt32, start: Int, count: Int)] = []
 
-    /// - Throws: when fields are cut, or their numbers do not ascend from 1.
+    /// - Throws: `DecodeError` if a field is truncated, or the field numbers do not ascend from 1.
     init(_ bytes: SharedBytes, base: Int) throws(DecodeError) {
         self.bytes = bytes
         self.base = base

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// Counts the registrations of brokers: the metadata offset of the registration, so a later one is always greater.
+/// Identifies one registration of a broker. It is the registration's metadata offset, so later ones are greater.
 public struct BrokerEpoch: Number, Codable {
     public let rawValue: Int64
     @inlinable public init(rawValue: Int64) { self.rawValue = rawValue }

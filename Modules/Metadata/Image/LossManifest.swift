@@ -2,36 +2,36 @@
 
 public import Primitives
 
-/// An unclean election and what it cost: somebody ordered that a replica lead which may lack acknowledged records.
+/// The record of an unclean election, which elected a replica that may lack acknowledged records, and of what was lost.
 ///
-/// Written with the election itself, so that no such election goes without. The rest is added by those who know it: the
-/// leader where its log ended, each replica that comes back what it had to give up, before it does so, and the
-/// coordinators of groups who had read it.
+/// It is written together with the election, so every such election has one. The details are added later: the leader
+/// reports its log end, each returning replica reports what it must truncate before it does so, and group coordinators
+/// report the groups that had read the lost records.
 /// - SeeAlso: docs/decisions/0017-loss-manifest.md
 public struct LossManifest: Hashable, Sendable, Codable {
-    /// Most groups that are named.
+    /// The maximum number of groups listed.
     public static let groupCountMax = 1_000
 
     public var partition: PartitionID
-    /// The epoch that begins with the election; with the partition it names the manifest.
+    /// The epoch that the election began. Together with the partition it identifies the manifest.
     public var leaderEpoch: LeaderEpoch
     public var electedLeader: NodeID
-    /// Who led before; `.none` when nobody is known.
+    /// The previous leader; `.none` if unknown.
     public var lastKnownLeader: NodeID
-    /// As they were before the election: whoever comes back of these may still have what is lost.
+    /// The in-sync set before the election. These replicas and the eligible ones may still have the lost records.
     public var inSyncReplicas: [NodeID]
     public var eligibleLeaderReplicas: [NodeID]
-    /// The wall clock of the controller.
+    /// The time of the election by the controller's wall clock.
     public var time: Timestamp
-    /// Where the log of the new leader ended when it began to lead; nil until it tells.
+    /// The new leader's log end when it began to lead; nil until it reports that.
     public var logEnd: Offset?
     /// The highest high watermark that any replica is known to have had; nil when none is known.
     public var highWatermark: Offset?
-    /// What replicas had that the elected leader had not, by replica.
+    /// The records that other replicas had and the elected leader lacked, sorted by replica.
     public var accounts: [ReplicaAccount] = []
-    /// Groups that had read what is lost, by name, at most `groupCountMax`.
+    /// The groups that had read lost records, sorted by name; at most `groupCountMax`.
     public var groups: [TouchedGroup] = []
-    /// Groups beyond that.
+    /// The number of affected groups that did not fit into `groups`.
     public var leftOutGroupCount: Int32 = 0
 
     public init(
@@ -51,25 +51,25 @@ public struct LossManifest: Hashable, Sendable, Codable {
     }
 }
 
-/// What one replica had that the elected leader had not, and therefore gave up when it followed again.
+/// The records that one replica truncated when it followed again, because the elected leader lacked them.
 public struct ReplicaAccount: Hashable, Sendable, Codable {
-    /// Most producers that are named.
+    /// The maximum number of producers listed.
     public static let producerCountMax = 100
 
     public var replica: NodeID
-    /// First offset given up; equal to `end` when it had nothing.
+    /// The first truncated offset; equal to `end` if nothing was truncated.
     public var from: Offset
-    /// Where its log ended.
+    /// The replica's log end before the truncation.
     public var end: Offset
-    /// Fewer than offsets where records had been compacted away.
+    /// The number of truncated records, which is less than the offset range if some had been compacted away.
     public var recordCount: Int64
-    /// Of the records' own times; `.none` without records.
+    /// The latest timestamp of the truncated records; `.none` if there were none.
     public var lastTimestamp: Timestamp
-    /// Up to where the replica knew its records to be committed; nil after a restart, which forgets it.
+    /// The replica's high watermark; nil if a restart had made it forget that.
     public var highWatermark: Offset?
     /// Idempotent and transactional writers of these records, by id and epoch, at most `producerCountMax`.
     public var producers: [LostProducer]
-    /// Producers beyond that.
+    /// The number of affected producers that did not fit into `producers`.
     public var leftOutProducerCount: Int32
 
     public init(
@@ -87,7 +87,7 @@ public struct ReplicaAccount: Hashable, Sendable, Codable {
     }
 }
 
-/// A producer whose records a replica gave up.
+/// A producer whose records a replica truncated.
 public struct LostProducer: Hashable, Sendable, Codable {
     public var id: ProducerID
     public var epoch: ProducerEpoch
@@ -106,7 +106,7 @@ public struct LostProducer: Hashable, Sendable, Codable {
     }
 }
 
-/// A group that had committed an offset beyond what is left.
+/// A group that had committed an offset beyond the end of the surviving log.
 public struct TouchedGroup: Hashable, Sendable, Codable {
     public var group: String
     public var committedOffset: Offset
@@ -124,24 +124,24 @@ extension LossManifest {
             .subtracting([electedLeader, .none]).sorted()
     }
 
-    /// Witnesses that have not come back.
+    /// The witnesses that have not reported yet.
     public var awaited: [NodeID] { witnesses.filter { account(of: $0) == nil } }
 
-    /// Whether everything is known that can be known of the records.
+    /// Whether the leader and all witnesses have reported.
     public var isComplete: Bool { logEnd != nil && awaited.isEmpty }
 
-    /// All offsets that any replica gave up; nil when none has, or nobody has come back.
+    /// The range of offsets that any replica truncated; nil if none has reported a truncation.
     public var lost: Range<Offset>? {
         let given = accounts.filter { $0.from < $0.end }
         guard let from = given.map(\.from).min(), let end = given.map(\.end).max() else { return nil }
         return from..<end
     }
 
-    /// First offset whose record may be lost or another than it was; nil until the leader tells.
+    /// The first offset whose record may be lost or replaced; nil until the leader reports.
     public var lossStart: Offset? { logEnd.map { min($0, lost?.lowerBound ?? $0) } }
 
-    /// No offset from here on was acknowledged with acks=all, as every replica that could lead has all that was; nil
-    /// until all of them have come back.
+    /// No offset from here on was acknowledged with acks=all, because every replica that could lead has all
+    /// acknowledged records. nil until all those replicas have reported.
     public var acknowledgedEnd: Offset? {
         let whole = Set(inSyncReplicas + eligibleLeaderReplicas).subtracting([electedLeader])
         let ends = whole.compactMap { account(of: $0)?.end }
@@ -150,8 +150,8 @@ extension LossManifest {
 
     public func account(of replica: NodeID) -> ReplicaAccount? { accounts.first { $0.replica == replica } }
 
-    /// Adds an account. One that is known already changes nothing, one of more takes its place, and what a second cut gives
-    /// up comes to the first.
+    /// Adds an account. One that is already covered changes nothing, a wider one replaces the replica's earlier
+    /// account, and a second truncation is merged into the first.
     mutating func add(_ account: ReplicaAccount) {
         if let mark = account.highWatermark { highWatermark = max(highWatermark ?? mark, mark) }
         guard let place = accounts.firstIndex(where: { $0.replica == account.replica }) else {
@@ -161,7 +161,7 @@ extension LossManifest {
         if !accounts[place].covers(account.from..<account.end) { accounts[place].add(account) }
     }
 
-    /// Adds groups that are not known; each keeps the offset it was reported with first.
+    /// Adds the groups that are not listed yet. A listed group keeps the offset that was reported first.
     mutating func add(_ touched: [TouchedGroup], leftOutCount: Int32) {
         let known = Set(groups.map(\.group))
         let new = touched.filter { !known.contains($0.group) }
@@ -177,7 +177,7 @@ extension ReplicaAccount {
         range.isEmpty || (from <= range.lowerBound && end >= range.upperBound)
     }
 
-    /// What a later cut of the same log gave up comes to what an earlier one did.
+    /// Merges a later truncation of the same log into this account.
     fileprivate mutating func add(_ other: ReplicaAccount) {
         guard !other.covers(from..<end) else { return self = other }
         from = min(from, other.from)
@@ -203,7 +203,7 @@ extension ReplicaAccount {
 }
 
 extension FixedWidthInteger {
-    /// Counts come from other processes: one that does not fit stays the largest that does.
+    /// Adds with saturation, because the counts come from other processes.
     fileprivate mutating func add(_ other: Self) {
         let (sum, overflow) = addingReportingOverflow(other)
         self = overflow ? other < 0 ? .min : .max : sum
@@ -211,7 +211,7 @@ extension FixedWidthInteger {
 }
 
 extension MetadataImage {
-    /// The election that took records of an epoch away: the first unclean one after it.
+    /// The election that may have lost records of `epoch`: the first unclean one after it.
     public func loss(of partition: PartitionID, endingEpoch epoch: LeaderEpoch) -> LossManifest? {
         losses(of: partition).filter { $0.leaderEpoch > epoch }.min { $0.leaderEpoch < $1.leaderEpoch }
     }

@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension MetadataDelta {
-    /// What is different between two images, whatever lies between: for a follower that was given a snapshot.
+    /// The difference between any two images, for a follower that has received a snapshot.
     ///
     /// - Complexity: O(both images).
     public init(from old: MetadataImage, to new: MetadataImage) {

@@ -2,7 +2,7 @@
 
 public import Primitives
 
-/// A partition that is other than before.
+/// A partition that is new or has changed.
 public struct PartitionDelta: Hashable, Sendable {
     public let index: PartitionIndex
     /// nil: the partition is new.
@@ -10,27 +10,28 @@ public struct PartitionDelta: Hashable, Sendable {
     public let new: PartitionImage
 }
 
-/// A topic that is there before and after, or only after, and has partitions that are new or other.
+/// A topic that is new, or has new or changed partitions.
 public struct TopicDelta: Hashable, Sendable {
     public let name: String
     public let id: TopicID
     public let isNew: Bool
-    /// By index.
+    /// Sorted by index.
     public let partitions: [PartitionDelta]
 }
 
 /// What changed between two images; each list is sorted.
 public struct MetadataDelta: Hashable, Sendable {
-    /// By name. A topic that was deleted and created again is in both lists.
+    /// Sorted by name. A topic that was deleted and created again is also in `topics`.
     public internal(set) var removedTopics: [DeletedTopic] = []
     public internal(set) var topics: [TopicDelta] = []
-    /// Resources whose own entries changed. A change of `.broker` or `.brokerDefaults` can change what every topic inherits.
+    /// Resources whose own entries changed. A change of `.broker` or `.brokerDefaults` can change what
+    /// every topic inherits.
     public internal(set) var configs: [ConfigResource] = []
-    /// Brokers that are new, gone or other, by id.
+    /// Brokers that were added, removed or changed, sorted by id.
     public internal(set) var brokers: [NodeID] = []
     /// Features whose level changed, by name.
     public internal(set) var features: [String] = []
-    /// Partitions of which a loss is new, or better known; sorted.
+    /// Partitions with a new or updated loss manifest, sorted.
     public internal(set) var losses: [PartitionID] = []
     /// Entities whose own quotas changed.
     public internal(set) var quotas: [QuotaEntity] = []
@@ -48,9 +49,9 @@ public struct MetadataDelta: Hashable, Sendable {
     }
 }
 
-/// Notes what records touch while they are replayed, and compares the two images there and nowhere else.
+/// Tracks what replayed records touch, and compares the old and new images only in those places.
 ///
-/// So a delta costs as much as what changed, not as much as the cluster.
+/// The cost of a delta thus depends on the size of the change, not of the cluster.
 public struct MetadataDeltaRecorder: Sendable {
     private let old: MetadataImage
     public private(set) var image: MetadataImage
@@ -73,13 +74,13 @@ public struct MetadataDeltaRecorder: Sendable {
         note(record)
     }
 
-    /// Takes over the image that records lead to, for somebody who has replayed them on the present one.
+    /// Adopts an image that the caller has already built by replaying `records` on the current one.
     public mutating func adopt(_ image: MetadataImage, after records: [MetadataRecord]) {
         self.image = image
         for record in records { note(record) }
     }
 
-    /// What is different now from the image at the start.
+    /// The difference between the initial image and the current one.
     public func delta() -> MetadataDelta {
         var delta = MetadataDelta()
         for (id, touched) in topics {
@@ -133,9 +134,9 @@ public struct MetadataDeltaRecorder: Sendable {
 }
 
 extension TopicDelta {
-    /// nil when nothing differs.
+    /// Returns nil when nothing differs.
     ///
-    /// - Parameter touched: Partitions that may differ; nil: all.
+    /// - Parameter touched: The partitions that may differ; nil compares all.
     init?(from old: TopicImage?, to new: TopicImage, touching touched: Set<PartitionIndex>? = nil) {
         let indexes = touched?.sorted() ?? new.partitions.indices.map { PartitionIndex(Int32($0)) }
         let partitions = indexes.compactMap { index -> PartitionDelta? in

@@ -9,7 +9,7 @@ public import Primitives
 public enum ReplayError: Error, Hashable, Sendable {
     case topicExists(String, TopicID)
     case topicUnknown(TopicID)
-    /// The index is neither the next one nor one that exists.
+    /// The index of a new partition is not the next one of its topic.
     case partitionOutOfOrder(PartitionID, partitionCount: Int)
     case partitionUnknown(PartitionID)
     case brokerUnknown(NodeID, BrokerEpoch)
@@ -92,7 +92,7 @@ extension MetadataImage {
         index(change.id, from: before, to: partition)
     }
 
-    /// Keeps what follows from partitions in step with them.
+    /// Updates the derived indexes, `holdings` and `reassigning`, after a partition has changed.
     private mutating func index(_ id: PartitionID, from old: PartitionImage?, to new: PartitionImage?) {
         let (before, after) = (old?.replicas ?? [], new?.replicas ?? [])
         if before != after {
@@ -118,7 +118,7 @@ extension MetadataImage {
         let known = lossesByTopic[topic]?.firstIndex {
             $0.partition == manifest.partition && $0.leaderEpoch == manifest.leaderEpoch
         }
-        // In place: an order for all partitions adds one for each.
+        // Modifies the array in place, because an election for all partitions adds one manifest for each.
         if let known {
             lossesByTopic[topic]?[known] = manifest
         } else {

@@ -17,23 +17,24 @@ public struct TopicImage: Hashable, Sendable {
 public struct PartitionImage: Hashable, Sendable {
     public internal(set) var replicas: [NodeID]
     public internal(set) var inSyncReplicas: [NodeID]
-    /// `.none` while no replica that may lead lives.
+    /// `.none` while no replica that may lead is live.
     public internal(set) var leader: NodeID
     public internal(set) var leaderEpoch: LeaderEpoch
     public internal(set) var partitionEpoch: PartitionEpoch
-    /// Out of sync, yet with every acknowledged record, because none was acknowledged since they left (KIP-966).
+    /// Replicas that are out of sync but have every acknowledged record, because none was acknowledged since they left
+    /// the in-sync set (KIP-966).
     public internal(set) var eligibleLeaderReplicas: [NodeID]
-    /// Who led last; `.none` while somebody leads.
+    /// The last leader of a leaderless partition; `.none` while it has a leader.
     public internal(set) var lastKnownLeader: NodeID
-    /// Those of `replicas` that a reassignment brings; empty when none is under way.
+    /// The `replicas` that a running reassignment adds.
     public internal(set) var addingReplicas: [NodeID]
-    /// Those of `replicas` that leave when the reassignment is complete.
+    /// The `replicas` that are removed when the reassignment completes.
     public internal(set) var removingReplicas: [NodeID]
 
     public var isReassigning: Bool { !addingReplicas.isEmpty || !removingReplicas.isEmpty }
 
-    /// Members without which acks=all is refused: `min.insync.replicas`, but no more than there are replicas. Those that a move
-    /// still copies to do not count: else it would stop producers.
+    /// The in-sync replicas that acks=all requires: `min.insync.replicas`, capped at the number of replicas. Replicas
+    /// that a reassignment is adding do not count, or starting one could block producers.
     public func inSyncMin(configured: Int) -> Int { min(configured, max(1, replicas.count - addingReplicas.count)) }
 }
 
@@ -69,18 +70,18 @@ public struct MetadataImage: Equatable, Sendable {
     var featureLevels: TreeDictionary<String, Int16> = [:]
     /// Names with `.` or `_`, by `TopicName.collisionKey`.
     var namesByCollisionKey: TreeDictionary<String, String> = [:]
-    /// Follows from the topics.
+    /// An index of each broker's replicas, derived from the topics.
     var holdings: TreeDictionary<NodeID, BrokerHoldings> = [:]
-    /// Partitions with a reassignment under way; follows from the topics.
+    /// Partitions with a running reassignment, derived from the topics.
     var reassigning: TreeSet<PartitionID> = []
     /// In the order they were recorded.
     var lossesByTopic: TreeDictionary<TopicID, [LossManifest]> = [:]
     var quotasByEntity: TreeDictionary<QuotaEntity, TreeDictionary<QuotaKey, Double>> = [:]
     /// Access rules, roles and credentials.
     public internal(set) var security = SecurityImage()
-    /// What topics must be like, by name.
+    /// The topic policies, sorted by name.
     public internal(set) var policies: [TopicPolicy] = []
-    /// The first producer id that nobody has, and who was given the block before it.
+    /// The first unallocated producer id, and the broker that received the last block.
     public internal(set) var producerIDs = ProducerIDsRecord(broker: .none, next: ProducerID(0))
     /// Partitions of all topics together.
     public internal(set) var partitionCount = 0
@@ -99,7 +100,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// - Complexity: O(1).
     public func partition(_ id: PartitionID) -> PartitionImage? { catalog.partition(id) }
 
-    /// The topic whose name is `name` but for `.` and `_`, or is `name` itself.
+    /// The existing topic whose name equals `name` if `.` and `_` are treated as the same.
     func topicName(collidingWith name: String) -> String? {
         TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
     }
@@ -180,7 +181,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// Entities with client quotas.
     public var quotaEntityCount: Int { quotasByEntity.count }
 
-    /// What is set on the entity itself; which quota applies to a client is `QuotaPrecedence`'s to say.
+    /// The quota set on the entity itself. `QuotaPrecedence` decides which quota applies to a client.
     ///
     /// - Complexity: O(1).
     public func quota(_ key: QuotaKey, of entity: QuotaEntity) -> Double? { quotasByEntity[entity]?[key] }

@@ -6,8 +6,8 @@ public import Primitives
 
 /// One durable fact about the cluster. The metadata log is a sequence of these, and so is a snapshot.
 ///
-/// Numbers and fields on disk: docs/formats/metadata.md. A record states the outcome, never a wish, so replaying it
-/// needs no settings, no clock and no chance.
+/// The encoding is described in docs/formats/metadata.md. A record states a result, not a request, so replaying it
+/// needs no settings, clock or randomness.
 public enum MetadataRecord: Hashable, Sendable {
     case topicCreated(TopicRecord)
     case partitionCreated(PartitionRecord)
@@ -22,19 +22,19 @@ public enum MetadataRecord: Hashable, Sendable {
     case brokerRegistered(BrokerRecord)
     case brokerFencingChanged(NodeID, epoch: BrokerEpoch, isFenced: Bool)
     case brokerUnregistered(NodeID, epoch: BrokerEpoch)
-    /// The broker leaves; it keeps leaving until it registers again.
+    /// The broker began a controlled shutdown. That state lasts until it registers again.
     case brokerShutdownStarted(NodeID, epoch: BrokerEpoch)
-    /// A draining broker gets no replicas and is relieved of those it has; survives registrations.
+    /// A draining broker gets no new replicas and its current ones are moved away. This survives a new registration.
     case brokerDrainingChanged(NodeID, epoch: BrokerEpoch, isDraining: Bool)
     /// An unclean election, or what is known of its loss since; one per partition and leader epoch.
     case lossRecorded(LossManifest)
-    /// What one kind of quota is from here on; nil: it is taken away.
+    /// The new value of one quota; nil removes it.
     case clientQuotaChanged(QuotaEntity, QuotaKey, limit: Double?)
     /// Access rules, roles and credentials, which `SecurityImage` replays.
     case security(SecurityRecord)
-    /// New, or in place of the one of its name.
+    /// Adds a policy, replacing any of the same name.
     case policySet(TopicPolicy)
-    /// By its name.
+    /// Removes the policy with this name.
     case policyRemoved(String)
 }
 
@@ -55,17 +55,18 @@ public struct PartitionRecord: Hashable, Sendable {
     /// In order of preference: the first one leads where it can.
     public var replicas: [NodeID]
     public var inSyncReplicas: [NodeID]
-    /// `.none` while no replica that may lead lives.
+    /// `.none` while no replica that may lead is live.
     public var leader: NodeID
     public var leaderEpoch: LeaderEpoch
     public var partitionEpoch: PartitionEpoch
-    /// Out of sync, yet with every acknowledged record, because none was acknowledged since they left (KIP-966).
+    /// Replicas that are out of sync but have every acknowledged record, because none was acknowledged since they left
+    /// the in-sync set (KIP-966).
     public var eligibleLeaderReplicas: [NodeID]
-    /// Who led last; `.none` while somebody leads.
+    /// The last leader of a leaderless partition; `.none` while it has a leader.
     public var lastKnownLeader: NodeID
-    /// Those of `replicas` that a reassignment brings; empty when none is under way.
+    /// The `replicas` that a running reassignment adds.
     public var addingReplicas: [NodeID]
-    /// Those of `replicas` that leave when the reassignment is complete.
+    /// The `replicas` that are removed when the reassignment completes.
     public var removingReplicas: [NodeID]
 
     public init(
@@ -87,8 +88,8 @@ public struct PartitionRecord: Hashable, Sendable {
     }
 }
 
-/// A change of one partition; what is nil stays. Every change raises the partition epoch by one, a change that names a
-/// leader, even the same one, also the leader epoch.
+/// A change of one partition; fields that are nil stay unchanged. Every change raises the partition epoch by one. A
+/// change that names a leader, even the same one, also raises the leader epoch.
 public struct PartitionChangeRecord: Hashable, Sendable {
     public var id: PartitionID
     public var leader: NodeID?
@@ -115,9 +116,9 @@ public struct PartitionChangeRecord: Hashable, Sendable {
     }
 }
 
-/// Producer ids up to, but without, `next` belong to somebody.
+/// All producer ids below `next` have been allocated.
 public struct ProducerIDsRecord: Hashable, Sendable {
-    /// Who was given the last block.
+    /// The broker that received the last block.
     public var broker: NodeID
     public var next: ProducerID
 

@@ -4,7 +4,7 @@ internal import ClusterSecurity
 internal import HashTreeCollections
 public import Primitives
 
-/// An image as bytes, and where in the log it stands.
+/// An image with its position in the log, and its encoding as bytes.
 ///
 /// - SeeAlso: docs/formats/metadata.md
 public struct MetadataSnapshot: Equatable, Sendable {
@@ -18,7 +18,7 @@ public struct MetadataSnapshot: Equatable, Sendable {
     public let image: MetadataImage
     /// Offset of the first record that is not in the image.
     public let nextOffset: Offset
-    /// Term of the last record that is.
+    /// Term of the last record that is in the image.
     public let term: Term
 
     public init(image: MetadataImage, nextOffset: Offset, term: Term) {
@@ -51,7 +51,7 @@ public struct MetadataSnapshot: Equatable, Sendable {
         return writer.shared
     }
 
-    /// - Throws: `DecodeError` for bytes that no `encoded()` gave.
+    /// - Throws: `DecodeError` if the bytes are not a valid snapshot.
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let magic: UInt64 = try reader.readInteger()
@@ -121,7 +121,7 @@ extension MetadataImage {
         return records
     }
 
-    /// Replays a record of a snapshot, where one that does not follow means wrong bytes.
+    /// Replays a record of a snapshot. A record that contradicts the image means that the snapshot is corrupt.
     fileprivate mutating func replay(_ record: MetadataRecord, at position: Int) throws(DecodeError) {
         do throws(ReplayError) {
             try replay(record)

@@ -2,12 +2,12 @@
 
 public import Primitives
 
-/// Which client quotas somebody asks for (KIP-546).
+/// Selects the client quotas to describe (KIP-546).
 public struct QuotaFilter: Hashable, Sendable {
     /// What one part of an entity must be.
     public enum Condition: Hashable, Sendable {
         case equals(QuotaEntity.Part)
-        /// A name or the default, but there.
+        /// The part is present, as a name or as the default.
         case present
 
         fileprivate func holds(for part: QuotaEntity.Part?) -> Bool {
@@ -18,7 +18,7 @@ public struct QuotaFilter: Hashable, Sendable {
         }
     }
 
-    /// nil: the part may be anything, or, when the filter is strict, must be absent.
+    /// Without a condition the part may be anything, unless the filter is strict, in which case it must be absent.
     public var user: Condition?
     public var clientID: Condition?
     public var address: Condition?

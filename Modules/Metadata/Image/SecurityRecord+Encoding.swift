@@ -59,7 +59,7 @@ extension FieldReader {
         return principal
     }
 
-    /// One of the numbers that Kafka has for something.
+    /// Reads an enum that is stored as Kafka's numeric code.
     fileprivate func choice<Choice: RawRepresentable<Int8>>(_ number: UInt32) throws(DecodeError) -> Choice {
         let raw: Int8 = try integer(number, default: nil)
         guard let choice = Choice(rawValue: raw) else { throw invalid(number, Int64(raw)) }
