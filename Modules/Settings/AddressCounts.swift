@@ -2,13 +2,13 @@
 
 internal import Primitives
 
-/// A number for each of some addresses, as in `max.connections.per.ip.overrides`.
+/// A count per address, as in `max.connections.per.ip.overrides`.
 public struct AddressCounts: Hashable, Sendable, SettingReadable {
     /// By numeric address, without brackets.
     public let counts: [String: Int]
 
-    /// - Parameter elements: `ADDRESS:COUNT` each, where an IPv6 address may stand in brackets.
-    /// - Returns: nil for what is no numeric address, a count below 0, and an address that comes twice.
+    /// - Parameter elements: Each is `ADDRESS:COUNT`; an IPv6 address may be in brackets.
+    /// - Returns: nil for a non-numeric address, a negative count or a duplicate address.
     public init?(parsing elements: [String]) {
         var counts: [String: Int] = [:]
         for element in elements {

@@ -12,7 +12,7 @@ public enum SettingOrigin: Int, Sendable, Comparable, CaseIterable, Codable {
     case environment
     case file
     case builtIn
-    /// Set on a subscription to metrics of clients, which inherits nothing.
+    /// Set on a client metrics subscription, which inherits nothing.
     case subscription
 
     public static func < (left: SettingOrigin, right: SettingOrigin) -> Bool { left.rawValue < right.rawValue }
@@ -27,7 +27,7 @@ public struct SettingSource: Hashable, Sendable {
     public let value: String
 }
 
-/// What the start of a process gave: every map is name to value as somebody wrote it.
+/// The settings given at process start, as unchecked maps from name to value.
 public struct SettingLayers: Sendable {
     public var flags: [String: String]
     /// The whole environment; only names that begin with `MYELIN_` count.
@@ -41,19 +41,19 @@ public struct SettingLayers: Sendable {
     }
 }
 
-/// All settings of a broker: flags before environment before file before defaults, and what changed while it ran before
-/// all of them. Every value was checked.
+/// All settings of a broker, with every value validated. The order of precedence is dynamic settings, flags,
+/// environment, file, defaults.
 public struct BrokerSettings: Sendable, Equatable {
-    /// For each setting that somebody gave: its values, the one that counts first.
+    /// The values of each explicitly given setting, in order of precedence.
     private var sources: [String: [SettingSource]] = [:]
-    /// Variables that begin with `MYELIN_` and name no setting, sorted: worth a line in the log, not a refusal, because
-    /// Kubernetes invents such names for every service called myelin.
+    /// Variables that begin with `MYELIN_` but name no setting, sorted. They are logged rather than refused, because
+    /// Kubernetes creates such variables for every service called myelin.
     public private(set) var unknownVariables: [String] = []
 
     /// Only defaults.
     public init() {}
 
-    /// - Throws: for the first bad flag, else variable, else file entry, by name.
+    /// - Throws: `SettingError` for the first invalid entry. Flags are checked first, then variables, then the file.
     public init(_ layers: SettingLayers) throws(SettingError) {
         try add(layers.flags, from: .flag)
         try addEnvironment(layers.environment)
@@ -62,7 +62,7 @@ public struct BrokerSettings: Sendable, Equatable {
 
     /// Reads a setting.
     ///
-    /// Looks the name up and reads the text: hot paths read once and keep the result.
+    /// This looks up the name and parses the text, so hot paths should read once and cache the result.
     public subscript<Value>(key: BrokerKey<Value>) -> Value {
         guard let value = Value.read(text(of: key.name)) else {
             preconditionFailure("\(key.name) is \(text(of: key.name) ?? "not set"), which is no \(Value.self)")
@@ -73,19 +73,19 @@ public struct BrokerSettings: Sendable, Equatable {
     /// The folder of all data: `log.dirs`, else `log.dir`; nil when neither is set.
     public var dataDirectory: String? { text(of: "log.dirs") ?? text(of: "log.dir") }
 
-    /// The value that counts; nil when there is none. A trap when the table does not have the name.
+    /// The value in effect; nil if there is none. Traps if the setting is not in the table.
     package func text(of name: String) -> String? {
         precondition(SettingsTable.broker[name] != nil, "no broker setting \(name)")
         return sources[name]?.first?.value ?? SettingsTable.broker[name]?.defaultValue
     }
 
-    /// All values of a setting, the one that counts first, its default last.
+    /// All values of a setting in order of precedence, ending with its default.
     package func allSources(of name: String) -> [SettingSource] {
         let builtIn = SettingsTable.broker[name]?.defaultValue.map { SettingSource(origin: .builtIn, value: $0) }
         return (sources[name] ?? []) + [builtIn].compactMap { $0 }
     }
 
-    /// The same settings with entries that were set while the broker ran, which were checked then.
+    /// These settings with dynamic overrides applied. The overrides were validated when they were set.
     package func overlaid(clusterDefaults: [(name: String, value: String)], broker: [(name: String, value: String)])
         -> BrokerSettings
     {
@@ -118,8 +118,8 @@ public struct BrokerSettings: Sendable, Equatable {
         try add(entries, from: .environment)
     }
 
-    /// The variable of a setting: `MYELIN_LOG_RETENTION_MS` for `log.retention.ms`, and `MYELIN_RPC_PORT` for
-    /// `myelin.rpc.port`, whose prefix is not said twice.
+    /// The environment variable of a setting: `MYELIN_LOG_RETENTION_MS` for `log.retention.ms`, and `MYELIN_RPC_PORT`
+    /// for `myelin.rpc.port`, whose prefix is not repeated.
     public static func variable(of name: String) -> String {
         let bare = name.hasPrefix("myelin.") ? name.dropFirst("myelin.".count) : Substring(name)
         return "MYELIN_" + String(bare.map { $0 == "." ? "_" : $0 }).uppercased()

@@ -15,7 +15,7 @@ let clientMetricsSettings: [SettingDefinition] = [
     ),
 ]
 
-/// What a client is told apart by. The raw values are Kafka's.
+/// The attributes by which a subscription selects clients. The raw values are Kafka's.
 public enum ClientTrait: String, CaseIterable, Sendable {
     case clientID = "client_id"
     case instanceID = "client_instance_id"
@@ -25,7 +25,7 @@ public enum ClientTrait: String, CaseIterable, Sendable {
     case sourcePort = "client_source_port"
 }
 
-/// Clients whose traits all match.
+/// Selects the clients whose traits all match their patterns.
 public struct ClientMatch: Hashable, Sendable {
     private struct Condition: Hashable {
         let trait: ClientTrait
@@ -34,8 +34,8 @@ public struct ClientMatch: Hashable, Sendable {
 
     private let conditions: [Condition]
 
-    /// - Parameter elements: `KEY=PATTERN` each.
-    /// - Returns: nil for an unknown key, a key that comes twice, and what is no pattern.
+    /// - Parameter elements: Each is `KEY=PATTERN`.
+    /// - Returns: nil for an unknown or duplicate key, or an invalid pattern.
     public init?(parsing elements: [String]) {
         var conditions: [Condition] = []
         for element in elements {
@@ -49,7 +49,7 @@ public struct ClientMatch: Hashable, Sendable {
         self.conditions = conditions
     }
 
-    /// Whether every pattern matches the whole of what `value` says of its trait.
+    /// Whether every pattern matches the whole value that `value` returns for its trait.
     public func matches(_ value: (ClientTrait) -> String) -> Bool {
         conditions.allSatisfy { $0.pattern.matches(value($0.trait)) }
     }

@@ -74,7 +74,7 @@ private let replicationSettings: [SettingDefinition] = [
         meaning: uncleanElectionMeaning),
 ]
 
-/// Of the broker setting and of the topic setting alike.
+/// The description shared by the broker setting and the topic setting.
 let uncleanElectionMeaning =
     "Whether a replica that may lack acknowledged records is made leader unasked. Never: it takes an explicit order."
 
@@ -96,7 +96,7 @@ private let balanceSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.balance.moves.max", .int, default: "10", .between(1, 10_000), .count, scope: .clusterWide,
         effect: .onControllers, meaning: "Most partitions that balancing and draining have in motion at once."),
-    // As Redpanda's raft_learner_recovery_rate.
+    // The default is the same as that of Redpanda's raft_learner_recovery_rate.
     SettingDefinition(
         "myelin.move.rate.max", .long, default: "104857600", .atLeast(1), .bytes, scope: .clusterWide,
         meaning:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How clients speak to each listener, by its name: `listener.security.protocol.map`.
+/// The security protocol of each listener, by name: `listener.security.protocol.map`.
 public struct ListenerProtocols: Hashable, Sendable, SettingReadable {
     private let protocols: [String: BrokerListener.SecurityProtocol]
 

@@ -3,7 +3,7 @@
 /// A batch travels between brokers in one message of at most 16 MiB, beside others.
 package let batchByteCountLimit: Int64 = 14 << 20
 
-/// Settings of topics as such: how they are made, how many there may be, how often they are looked after.
+/// Broker settings for creating topics, limiting their number of partitions, and maintaining their logs.
 let logSettings: [SettingDefinition] = [
     SettingDefinition(
         "num.partitions", .int, default: "1", .atLeast(1), .count, scope: .clusterWide,
@@ -34,7 +34,7 @@ let logSettings: [SettingDefinition] = [
         meaning: "Time after its last record at which a partition forgets an idempotent producer."),
 ]
 
-/// Broker settings that topics without a value of their own take; each can change while the broker runs.
+/// Broker settings that supply the defaults of topic settings. Each can be changed while the broker runs.
 let topicDefaultSettings: [SettingDefinition] =
     topicDefaultSizeSettings + topicDefaultTimeSettings
     + topicDefaultContentSettings + topicDefaultCompactionSettings

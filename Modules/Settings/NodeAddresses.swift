@@ -10,7 +10,7 @@ public struct Endpoints: SettingReadable, Hashable {
         text.map([String].split).flatMap(Endpoints.init(parsing:))
     }
 
-    /// nil when there is none, or one is malformed.
+    /// Returns nil if the list is empty or an element is malformed.
     init?(parsing elements: [String]) {
         let read = elements.compactMap { RPCEndpoint(parsing: Substring($0)) }
         guard !elements.isEmpty, read.count == elements.count else { return nil }
@@ -31,7 +31,7 @@ public struct QuorumVoters: SettingReadable, Hashable {
         text.map([String].split).flatMap(QuorumVoters.init(parsing:))
     }
 
-    /// nil when there is none, one is malformed, or an id comes twice.
+    /// Returns nil if the list is empty, an element is malformed, or an id occurs twice.
     init?(parsing elements: [String]) {
         let read = elements.compactMap { element -> Voter? in
             guard let at = element.firstIndex(of: "@"), let id = Int32(element[..<at]), id >= 0 else { return nil }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Settings of the process: who it is, where its data lies, how it tells what it does.
+/// Settings of the process: its identity, data folder, ports and logging.
 let nodeSettings: [SettingDefinition] = [
     SettingDefinition(
         "node.id", .int, default: "1", .atLeast(0),

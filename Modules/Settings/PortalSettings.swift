@@ -106,9 +106,9 @@ extension BrokerKey where Value == NamedTexts {
     public static var portalEnvironmentKeystores: Self { Self("myelin.portal.environments.keystores") }
 }
 
-/// `NAME=TEXT`, separated by commas; a name may come again.
+/// A comma-separated list of `NAME=TEXT`, in which a name may repeat.
 public struct NamedTexts: SettingReadable, Hashable {
-    /// In the order in which they first come.
+    /// The names in order of first occurrence.
     public let names: [String]
     private let texts: [String: [String]]
 

@@ -116,19 +116,19 @@ private let accessSettings: [SettingDefinition] = [
     ),
 ]
 
-/// Kafka's own names of it are taken, so that its files work unchanged; no code is loaded by them.
+/// Kafka's class names are accepted so that its configuration files work unchanged. No code is loaded by them.
 private let authorizerNames = [
     "", "StandardAuthorizer", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "kafka.security.authorizer.AclAuthorizer",
 ]
 
-/// How nodes of a cluster speak to one another; each step is one rolling restart, so that a running cluster can take it.
+/// Whether RPC between nodes uses TLS. A running cluster moves through the cases with one rolling restart each.
 public enum RPCEncryption: String, SettingChoice {
     case off, accepted, preferred, required
 
     /// Whether TLS is served.
     public var isServed: Bool { self != .off }
-    /// Whether this node uses it towards others.
+    /// Whether this node uses TLS for its outgoing connections.
     public var isUsed: Bool { self == .preferred || self == .required }
 }
 
@@ -149,7 +149,7 @@ extension PrincipalMapping: SettingReadable {
 }
 
 extension BrokerSettings {
-    /// What decides about access; nil: everybody may do everything.
+    /// The access policy; nil if no authorizer is configured and all clients may do everything.
     public var accessPolicy: AccessPolicy? {
         guard self[.authorizer] != "" else { return nil }
         return AccessPolicy(

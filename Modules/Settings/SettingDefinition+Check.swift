@@ -4,9 +4,9 @@ internal import ClusterSecurity
 internal import Primitives
 
 extension SettingDefinition {
-    /// Checks a value that somebody wants to set.
+    /// Validates a value for this setting.
     ///
-    /// - Returns: The text to store: without surrounding spaces, and a number in the setting's own unit.
+    /// - Returns: The text to store: trimmed, and with a number converted to the setting's own unit.
     package func checked(_ value: String) throws(SettingError) -> String {
         let text = Self.trimmed(value)
         switch kind {

@@ -12,7 +12,7 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case any
     case atLeast(Int64)
     case between(Int64, Int64)
-    /// The whole range, or one number outside it that means something of its own.
+    /// A range, or one number outside it that has a special meaning.
     case betweenOr(Int64, Int64, special: Int64)
     /// 0 to 1, both included.
     case fraction
@@ -20,7 +20,7 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     /// A list whose elements are all of these; it may be empty.
     case someOf([String])
     case nonEmpty
-    /// Text that goes on after one of these.
+    /// Text that starts with one of these prefixes and is longer than it.
     case beginning([String])
     /// A list of exactly one element.
     case oneElement
@@ -34,7 +34,7 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case voters
     /// A list of `PARTITION:BROKER`, or `*` alone.
     case throttledReplicas
-    /// A list of `KEY=PATTERN` that tells clients apart.
+    /// A list of `KEY=PATTERN` that selects clients.
     case clientMatches
     /// A list of `ADDRESS:COUNT` with distinct addresses.
     case addressCounts
@@ -42,9 +42,9 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case namedTexts
     /// `User:name` or `Role:name`, separated by semicolons, because names in certificates have commas.
     case principals
-    /// Rules that make users of the names in certificates.
+    /// Rules that map certificate names to user names.
     case principalMapping
-    /// Text made like the name of a topic, or nothing.
+    /// Text that follows the rules for topic names, or is empty.
     case topicName
     /// The same, but not beginning with `_`, as the topics of the cluster, the registry and the portal do.
     case applicationTopicName
@@ -57,9 +57,9 @@ public enum SettingUnit: String, Sendable {
 }
 
 extension SettingUnit {
-    /// Reads a plain number, or one with a unit of its own: `7d`, `1GiB`.
+    /// Parses a plain number, or one with a unit suffix such as `7d` or `1GiB`.
     ///
-    /// - Returns: nil for anything else, and for a time that is no whole number of this unit.
+    /// - Returns: nil for any other text, and for a duration that is not a whole number of this unit.
     func number(in text: String) -> Int64? {
         if let number = Int64(text) { return number }
         let milliseconds: Int64
@@ -75,7 +75,7 @@ extension SettingUnit {
     }
 }
 
-/// When and for whom a broker setting can change; the names are those of Kafka's documentation.
+/// When and at which level a broker setting can change. The names are those of Kafka's documentation.
 public enum SettingScope: String, Sendable {
     /// Read at start; a change needs a restart.
     case readOnly = "read-only"
@@ -83,10 +83,10 @@ public enum SettingScope: String, Sendable {
     case clusterWide = "cluster-wide"
 }
 
-/// Whether anything follows from a setting.
+/// Whether a setting has an effect, and where.
 public enum SettingEffect: String, Sendable {
     case active
-    /// The controllers decide, by their own value or the one set cluster-wide; a broker's own changes nothing.
+    /// The controllers use their own value or the cluster-wide one. A broker's own value has no effect.
     case onControllers
     /// Checked, stored and shown, because clients send it; nothing reads it.
     case none
@@ -104,7 +104,7 @@ public struct SettingDefinition: Hashable, Sendable {
     /// Never shown, not even to administrators.
     public let isSensitive: Bool
     public let effect: SettingEffect
-    /// What it means, in sentences.
+    /// The description shown to users.
     public let documentation: String
     /// For a topic setting: the broker settings it defaults from, most specific first; empty for a broker setting.
     public let brokerSettings: [BrokerSynonym]
@@ -130,7 +130,7 @@ public struct SettingDefinition: Hashable, Sendable {
 /// A broker setting that a topic setting takes its default from.
 public struct BrokerSynonym: Hashable, Sendable, ExpressibleByStringLiteral {
     public let name: String
-    /// What the broker's number is multiplied with to be in the topic setting's unit.
+    /// The factor that converts the broker setting's value to the topic setting's unit.
     public let factor: Int64
 
     public init(stringLiteral name: String) { self.init(name, factor: 1) }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Why a setting was refused. Its description is one line for people and names what would have been right.
+/// Why a setting was refused. The description is one line for the user and says what would be valid.
 public enum SettingError: Error, Hashable, Sendable, Codable {
     /// No setting has this name; `nearest` is one that looks like it.
     case unknown(name: String, nearest: String?)
@@ -10,7 +10,7 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     case notAllowed(name: String, value: String, allowed: AllowedValues)
     /// The setting is read at start only and cannot change while the broker runs.
     case readOnly(name: String)
-    /// APPEND or SUBTRACT on a setting that is no list.
+    /// APPEND or SUBTRACT was applied to a setting that is not a list.
     case notAList(name: String)
     /// The setting must have a value and has none.
     case missing(name: String)
@@ -37,7 +37,7 @@ extension SettingError: CustomStringConvertible {
 }
 
 extension SettingError {
-    /// What else can be written for a number that has a unit.
+    /// The end of an error message, showing the unit suffixes that the setting accepts.
     private static func example(of name: String) -> String {
         switch (SettingsTable.topic[name] ?? SettingsTable.broker[name])?.unit {
         case .milliseconds, .seconds, .minutes, .hours: ", nor a time such as 7d or 1h30m"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// All there is to say about one broker setting: for `myelin config explain` and for the settings page.
+/// The full description of one broker setting, for `myelin config explain` and the settings page.
 public struct SettingExplanation: Hashable, Sendable {
     public let definition: SettingDefinition
     /// nil when there is none, or when it must not be shown.

@@ -68,7 +68,7 @@ extension BrokerKey where Value == Int {
 
     public static var numPartitions: Self { Self("num.partitions") }
     public static var defaultReplicationFactor: Self { Self("default.replication.factor") }
-    /// Of topics without a value of their own.
+    /// The default for topics that do not set their own value.
     package static var inSyncReplicasMinDefault: Self { Self("min.insync.replicas") }
     public static var topicPartitionsMax: Self { Self("myelin.topic.partitions.max") }
     public static var clusterPartitionsMax: Self { Self("myelin.cluster.partitions.max") }
@@ -107,7 +107,7 @@ extension BrokerKey where Value == Int? {
 
 extension BrokerKey where Value == String? {
     public static var rack: Self { Self("broker.rack") }
-    /// nil: where others reach the controller.
+    /// nil: the controller listens at its advertised host.
     public static var rpcHost: Self { Self("myelin.rpc.host") }
     /// nil: the name of the machine.
     public static var rpcAdvertisedHost: Self { Self("myelin.rpc.advertised.host") }
@@ -119,7 +119,7 @@ extension BrokerKey where Value == Double {
 }
 
 extension BrokerKey where Value == Bool {
-    /// Of topics without a value of their own.
+    /// The default for topics that do not set their own value.
     package static var writeCachingDefault: Self { Self("write.caching") }
     public static var cleanerEnabled: Self { Self("log.cleaner.enable") }
     public static var autoCreateTopics: Self { Self("auto.create.topics.enable") }

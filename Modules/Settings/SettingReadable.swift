@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A type that checked text of a setting reads as.
+/// A type that the validated text of a setting can be parsed as.
 public protocol SettingReadable: Sendable {
     /// - Returns: nil when the text is not of this type.
     static func read(_ text: String?) -> Self?
@@ -60,7 +60,7 @@ public enum CompressionChoice: String, SettingChoice {
     case uncompressed, zstd, lz4, snappy, gzip, producer
 }
 
-/// Who stamps the records of a topic.
+/// Whether records carry the producer's timestamp or the broker's.
 public enum TimestampChoice: String, SettingChoice {
     case createTime = "CreateTime"
     case logAppendTime = "LogAppendTime"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Settings of topics. One with a broker setting behind it has no default of its own.
+/// Settings of topics. A setting that inherits from a broker setting has no default of its own.
 let topicSettings: [SettingDefinition] =
     topicSizeSettings + topicTimeSettings + topicContentSettings + topicCompactionSettings
     + schemaValidationSettings + topicUnusedSettings
@@ -97,7 +97,7 @@ private let topicCompactionSettings: [SettingDefinition] = [
         meaning: "Time between taking a segment out of service and removing its file."),
 ]
 
-/// What Kafka's clients may send and nothing here reads.
+/// Settings that are accepted from Kafka clients but have no effect.
 private let topicUnusedSettings: [SettingDefinition] = [
     unused("compression.gzip.level", .int, "-1", .betweenOr(1, 9, special: -1), "Level that gzip compresses with."),
     unused("compression.lz4.level", .int, "9", .between(1, 17), "Level that lz4 compresses with."),

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The part of regular expressions that tells clients apart: characters, `.`, `[a-z0-9]`, `[^…]`, `\` before a character
-/// that is meant itself, `*`, `+` and `?` behind any of them, and `|` between alternatives; no groups.
+/// A restricted regular expression for selecting clients. It supports literal characters, `.`, `[a-z0-9]`, `[^…]`, `\`
+/// to escape a character, the quantifiers `*`, `+` and `?`, and `|` between alternatives, but no groups.
 ///
-/// Without groups nothing can be repeated in a repetition, so that looking costs the length of the text times that of the
-/// pattern, whoever chose them.
+/// Without groups, repetitions cannot nest, so matching any input costs at most the length of the text
+/// times the length of the pattern.
 public struct TraitPattern: Hashable, Sendable {
-    /// Longest pattern, and what of a text is looked at, in Unicode scalars.
+    /// The longest pattern, and the length of the prefix of a text that is matched, in Unicode scalars.
     static let lengthMax = 256
 
     private enum Scalars: Hashable {
@@ -29,7 +29,7 @@ public struct TraitPattern: Hashable, Sendable {
 
     private let alternatives: [[Item]]
 
-    /// nil for what is not a pattern, or is too long.
+    /// Returns nil if the pattern is invalid or too long.
     public init?(_ text: String) {
         guard text.unicodeScalars.count <= Self.lengthMax else { return nil }
         var alternatives: [[Item]] = [[]]
@@ -64,14 +64,14 @@ public struct TraitPattern: Hashable, Sendable {
         self.alternatives = alternatives
     }
 
-    /// Letters and digits behind `\` are classes elsewhere, so they are refused rather than misread.
+    /// Refuses an escaped letter or digit, which in other regular expressions would mean a character class.
     private static func escaped(_ rest: inout Substring.UnicodeScalarView) -> Unicode.Scalar? {
         guard let scalar = rest.popFirst(), !scalar.properties.isAlphabetic, scalar.properties.numericType == nil
         else { return nil }
         return scalar
     }
 
-    /// What stands behind `[`, up to and with `]`.
+    /// Parses a character class, from after `[` up to and including `]`.
     private static func set(_ rest: inout Substring.UnicodeScalarView) -> Scalars? {
         var ranges: [ClosedRange<Unicode.Scalar>] = []
         let negated = rest.first == "^"
@@ -91,22 +91,22 @@ public struct TraitPattern: Hashable, Sendable {
         return nil
     }
 
-    /// Whether the pattern is the whole of `text`.
+    /// Whether the pattern matches the whole of `text`.
     public func matches(_ text: String) -> Bool {
         let scalars = text.unicodeScalars.prefix(Self.lengthMax)
         return alternatives.contains { Self.matches($0, scalars) }
     }
 
-    /// Walks all ways through the items at once.
+    /// Simulates the pattern as a nondeterministic automaton, following all paths at once.
     private static func matches(_ items: [Item], _ text: some Sequence<Unicode.Scalar>) -> Bool {
-        /// Whether the items before a place may be what was read so far.
+        /// `reached[i]` is true if the first `i` items can match the text read so far.
         var reached = [Bool](repeating: false, count: items.count + 1)
         reached[0] = true
         skipOptional(items, &reached)
         for scalar in text {
             var next = [Bool](repeating: false, count: items.count + 1)
             for (place, item) in items.enumerated() where item.scalars.contains(scalar) {
-                // Once, or once more.
+                // The item matches for the first time, or repeats.
                 if reached[place] || (item.repeats && reached[place + 1]) { next[place + 1] = true }
             }
             skipOptional(items, &next)
