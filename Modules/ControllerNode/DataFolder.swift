@@ -60,7 +60,8 @@ extension DataFolderRefusal: CustomStringConvertible {
             "the data folder has format version \(version), this program knows version \(DataFolderIdentity.version)"
         case .kafka: "the data folder belongs to Apache Kafka, whose files cannot be taken over: use another folder"
         case .unidentified(let folder):
-            "the data folder holds \(folder) but no \(DataFolderIdentity.file) that says whose it is: use another folder"
+            "the data folder holds \(folder) but no \(DataFolderIdentity.file) that identifies its owner: "
+                + "use another folder"
         case .malformed(let key): "\(DataFolderIdentity.file) in the data folder has no valid \(key)"
         case .disk(let fault):
             "the data folder cannot be used: \(fault.operation) of \(fault.target), errno \(fault.errno)"

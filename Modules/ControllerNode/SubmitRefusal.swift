@@ -34,15 +34,16 @@ extension SubmitRefusal: CustomStringConvertible {
         case .diskFull(let fault): "the disk of the active controller is full (\(fault.target), errno \(fault.errno))"
         case .unavailable(let fault?):
             "the metadata log of the active controller failed (\(fault.operation) of \(fault.target), errno \(fault.errno))"
-        case .unavailable(nil): "no controller decides now"
-        case .busy(let count): "\(count) commands wait for the active controller already"
+        case .unavailable(nil): "no controller is available"
+        case .busy(let count): "\(count) commands are already waiting for the active controller"
         case .tooLarge(let byteCount, let limit):
             "the change takes \(byteCount) bytes, and \(limit) are allowed at once: ask for a part of it at a time"
         case .notController(let leader?): "controller \(leader) is active, this one is not"
         case .notController(nil): "no controller is active: a majority of them must run and reach each other"
-        case .outcomeUnknown: "the active controller was lost while it worked: the change may or may not have been made"
+        case .outcomeUnknown:
+            "the active controller was lost during the request: the change may or may not have been made"
         case .unknownCommand(let name): "the active controller is older and does not know \(name): upgrade it first"
-        case .undecodable(let reason): "command or answer does not decode: \(reason)"
+        case .undecodable(let reason): "the command or its answer cannot be decoded: \(reason)"
         case .illegalVoterChange(let reason): reason
         }
     }

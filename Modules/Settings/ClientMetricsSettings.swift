@@ -4,15 +4,16 @@
 let clientMetricsSettings: [SettingDefinition] = [
     SettingDefinition(
         "metrics", .list, default: "", scope: .clusterWide,
-        meaning: "Prefixes of the names of metrics that clients are asked for; * alone: all. Empty: none."),
+        meaning: "Prefixes of the metric names that clients are asked to push. * alone: all metrics. Empty: none."),
     SettingDefinition(
         "interval.ms", .int, default: "300000", .between(100, 3_600_000), .milliseconds, scope: .clusterWide,
-        meaning: "How often a client pushes. With several subscriptions the shortest counts."),
+        meaning: "How often a client pushes metrics. If several subscriptions match, the shortest interval applies."),
     SettingDefinition(
         "match", .list, default: "", .clientMatches, scope: .clusterWide,
-        meaning:
-            "Which clients: KEY=PATTERN, where KEY is client_id, client_instance_id, client_software_name, client_software_version, client_source_address or client_source_port and PATTERN a regular expression without groups for the whole value. All must hold; empty: every client."
-    ),
+        meaning: "Selects clients by KEY=PATTERN. KEY is client_id, client_instance_id, client_software_name, "
+            + "client_software_version, client_source_address or client_source_port; PATTERN is a regular "
+            + "expression without groups that must match the whole value. All conditions must hold. Empty: every "
+            + "client."),
 ]
 
 /// The attributes by which a subscription selects clients. The raw values are Kafka's.

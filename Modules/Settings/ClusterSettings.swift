@@ -6,49 +6,43 @@ let clusterSettings: [SettingDefinition] = quorumSettings + membershipSettings +
 private let quorumSettings: [SettingDefinition] = [
     SettingDefinition(
         "controller.quorum.bootstrap.servers", .list, default: nil, .endpoints,
-        meaning:
-            "RPC addresses of controllers, of which one must answer. Not set: the node is a cluster of its own."),
+        meaning: "RPC addresses of controllers; at least one must answer. Not set: the node runs standalone."),
     SettingDefinition(
         "controller.quorum.voters", .list, default: nil, .voters,
-        meaning: "First voters of a new cluster, as ID@HOST:PORT. Read by a controller whose folder is new."),
+        meaning: "Initial voters of a new cluster, as ID@HOST:PORT. A controller reads this only if its folder is new."),
     SettingDefinition(
         "controller.quorum.election.timeout.ms", .int, default: "1000", .between(50, 600_000), .milliseconds,
-        meaning: "Time without a word from the active controller after which a controller stands for election."),
+        meaning: "Time without a message from the active controller after which a controller starts an election."),
     SettingDefinition(
         "myelin.quorum.heartbeat.interval.ms", .int, default: "150", .between(5, 60_000), .milliseconds,
-        meaning: "Time between two signs of life of the active controller. Several fit into the election time-out."),
+        meaning: "Interval of the active controller's heartbeats. Several must fit into the election timeout."),
 ]
 
 private let membershipSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.rpc.advertised.host", .string, default: nil, .nonEmpty,
-        meaning: "Host that other nodes and the myelin tool reach this node's RPC at. Not set: the name of the machine."
-    ),
+        meaning:
+            "Host at which other nodes and the myelin tool reach this node by RPC. Not set: the machine's host name."),
     SettingDefinition(
         "myelin.rpc.host", .string, default: nil, .nonEmpty,
-        meaning:
-            "Address that a controller listens at for RPC; :: is every one of the machine. Not set: where others reach it."
-    ),
+        meaning: "Address on which a controller listens for RPC; :: means all addresses. Not set: its advertised host."),
     SettingDefinition(
         "broker.heartbeat.interval.ms", .int, default: "500", .between(10, 60_000), .milliseconds,
-        meaning:
-            "Time between two heartbeats of a broker to the active controller. Give controllers the brokers' value: they look for one "
-            + "whose heartbeat is late."),
+        meaning: "Interval of a broker's heartbeats to the active controller. Set the same value on controllers, which "
+            + "probe a broker whose heartbeat is late."),
     SettingDefinition(
         "broker.session.timeout.ms", .int, default: "2000", .between(50, 600_000), .milliseconds,
         effect: .onControllers,
-        meaning:
-            "Time without a heartbeat after which a broker is fenced: it leads nothing until it is heard of again. One whose "
-            + "process has ended is fenced at once. "
-            + "Give brokers the controllers' value: one that starts waits twice as long for a session of before."
-    ),
+        meaning: "Time without a heartbeat after which a broker is fenced and leads nothing until its heartbeats "
+            + "resume. A broker whose process has ended is fenced at once. Set the same value on brokers: a "
+            + "starting broker waits twice this long for its previous session to expire."),
     SettingDefinition(
         "myelin.controlled.shutdown.timeout.ms", .int, default: "30000", .atLeast(0), .milliseconds,
-        meaning: "Time that a stopping broker waits for others to take over before it stops nevertheless."),
+        meaning: "Time that a stopping broker waits for others to take over its partitions before it stops anyway."),
     SettingDefinition(
         "myelin.clock.skew.max.ms", .long, default: "1800000", .atLeast(1000), .milliseconds,
-        meaning: "How far a broker's clock may be from the active controller's, and a controller's from another's, "
-            + "before it is refused."),
+        meaning: "How far a node's clock may differ before the node is refused. A broker is compared with the active "
+            + "controller, and a controller with the other controllers."),
 ]
 
 private let replicationSettings: [SettingDefinition] = [
@@ -59,13 +53,12 @@ private let replicationSettings: [SettingDefinition] = [
         "leader.replication.throttled.rate", .long, default: "9223372036854775807", .atLeast(1), .bytes,
         scope: .clusterWide,
         meaning:
-            "Bytes a second that a broker sends as leader to the replicas of leader.replication.throttled.replicas."),
+            "Bytes per second that a broker sends as leader to the replicas in leader.replication.throttled.replicas."),
     SettingDefinition(
         "follower.replication.throttled.rate", .long, default: "9223372036854775807", .atLeast(1), .bytes,
         scope: .clusterWide,
-        meaning:
-            "Bytes a second that a broker takes as follower for the replicas of follower.replication.throttled.replicas."
-    ),
+        meaning: "Bytes per second that a broker receives as follower for the replicas in "
+            + "follower.replication.throttled.replicas."),
     SettingDefinition(
         "myelin.fetch.nearest.replica", .boolean, default: "true",
         meaning: "Whether a consumer that names its rack is sent to an in-sync replica of that rack (KIP-392)."),
@@ -76,33 +69,34 @@ private let replicationSettings: [SettingDefinition] = [
 
 /// The description shared by the broker setting and the topic setting.
 let uncleanElectionMeaning =
-    "Whether a replica that may lack acknowledged records is made leader unasked. Never: it takes an explicit order."
+    "Whether a replica that may lack acknowledged records is elected automatically. "
+    + "Always false: an operator must request it."
 
 private let balanceSettings: [SettingDefinition] = [
     SettingDefinition(
         "auto.leader.rebalance.enable", .boolean, default: "true", scope: .clusterWide,
-        effect: .onControllers, meaning: "Whether leadership goes back to the preferred replicas by itself."),
+        effect: .onControllers, meaning: "Whether leadership returns to the preferred replicas automatically."),
     SettingDefinition(
         "leader.imbalance.check.interval.seconds", .int, default: "300", .atLeast(1), .seconds, scope: .clusterWide,
         effect: .onControllers,
-        meaning: "Seconds between two searches for partitions that their preferred replica does not lead."),
+        meaning: "Seconds between checks for partitions that are not led by their preferred replica."),
     SettingDefinition(
         "myelin.balance.enable", .boolean, default: "true", scope: .clusterWide,
         effect: .onControllers,
-        meaning: "Whether replicas move by themselves to even out brokers, and onto brokers that are new."),
+        meaning: "Whether replicas are moved automatically to balance the brokers, including new ones."),
     SettingDefinition(
         "myelin.balance.interval.ms", .long, default: "30000", .atLeast(1000), .milliseconds, scope: .clusterWide,
         meaning: "Time between two steps of balancing and draining."),
     SettingDefinition(
         "myelin.balance.moves.max", .int, default: "10", .between(1, 10_000), .count, scope: .clusterWide,
-        effect: .onControllers, meaning: "Most partitions that balancing and draining have in motion at once."),
+        effect: .onControllers, meaning: "Maximum number of partitions that balancing and draining move at once."),
     // The default is the same as that of Redpanda's raft_learner_recovery_rate.
     SettingDefinition(
         "myelin.move.rate.max", .long, default: "104857600", .atLeast(1), .bytes, scope: .clusterWide,
         meaning:
-            "Most bytes a second that a broker copies to replicas that moves add, while no client waits longer for it."),
+            "Maximum bytes per second that a broker copies for replica moves, as long as client latency stays normal."),
     SettingDefinition(
         "myelin.move.rate.min", .long, default: "1048576", .atLeast(1), .bytes, scope: .clusterWide,
-        meaning: "Bytes a second that a broker copies to replicas that moves add, however long clients wait: moves end."
-    ),
+        meaning: "Bytes per second that a broker copies for replica moves even if client latency rises, so that moves "
+            + "finish."),
 ]

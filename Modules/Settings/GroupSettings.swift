@@ -13,26 +13,26 @@ let groupSettings: [SettingDefinition] = [
         meaning: "Time a new group waits for more members before the first assignment."),
     SettingDefinition(
         "group.max.size", .int, default: "2147483647", .atLeast(1), .count,
-        meaning: "Most members that one group may have."),
+        meaning: "Maximum number of members of one group."),
     SettingDefinition(
         "offset.metadata.max.bytes", .int, default: "4096", .atLeast(0), .bytes,
-        meaning: "Most bytes of text that a client may store beside a committed offset."),
+        meaning: "Maximum size of the metadata that a client may store with a committed offset."),
     SettingDefinition(
         "offsets.retention.minutes", .int, default: "10080", .atLeast(1), .minutes,
         meaning: "Time after which the offsets of an empty group, or of a topic it no longer reads, are forgotten."),
     SettingDefinition(
         "offsets.retention.check.interval.ms", .long, default: "600000", .atLeast(1), .milliseconds,
-        meaning: "Time between two searches for offsets that are past their retention."),
+        meaning: "Interval of the check for offsets that are past their retention."),
     SettingDefinition(
         "offsets.topic.num.partitions", .int, default: "50", .between(1, 10_000), .count,
         effect: .onControllers,
-        meaning:
-            "Partitions of __consumer_offsets when it is created. Do not change it afterwards: groups would lose their place."
-    ),
+        meaning: "Partitions of __consumer_offsets when it is created. Do not change it afterwards: groups would be "
+            + "mapped to other partitions."),
     SettingDefinition(
         "offsets.topic.replication.factor", .int, default: "3", .between(1, 32767), .count,
         effect: .onControllers,
-        meaning: "Replicas of __consumer_offsets when it is created; no more than there are brokers then."),
+        meaning: "Replication factor of __consumer_offsets. With fewer brokers it starts lower and is raised as "
+            + "brokers join."),
     SettingDefinition(
         "offsets.topic.segment.bytes", .int, default: "104857600", .atLeast(1_048_576), .bytes,
         effect: .onControllers, meaning: "Segment size of __consumer_offsets when it is created."),

@@ -4,9 +4,7 @@
 let nodeSettings: [SettingDefinition] = [
     SettingDefinition(
         "node.id", .int, default: "1", .atLeast(0),
-        meaning:
-            "Number of this node, different from that of every other node of the cluster. A data folder belongs to one."
-    ),
+        meaning: "Id of this node, unique in the cluster. A data folder belongs to one id."),
     SettingDefinition(
         "broker.rack", .string, default: nil, .nonEmpty,
         meaning: "Rack or zone this node is in. Replicas of a partition are spread over racks."),
@@ -18,19 +16,17 @@ let nodeSettings: [SettingDefinition] = [
         meaning: "Folder for all data of this node. Exactly one: spreading over several folders is not supported."),
     SettingDefinition(
         "log.format", .string, default: "text", LogFormatChoice.allowedValues,
-        meaning: "Form of the log lines on stderr: text for people, json for machines."),
+        meaning: "Format of the log lines on stderr: text for people, json for machines."),
     SettingDefinition(
         "log.level", .string, default: "info", LogLevelChoice.allowedValues,
-        meaning: "Least important log lines that are written."),
+        meaning: "Lowest level of log lines that are written."),
     SettingDefinition(
         "myelin.disk.mechanism", .string, default: "auto", DiskMechanismChoice.allowedValues,
-        meaning: "How bytes move between memory and disk. auto takes io_uring where the system allows it, else threads."
-    ),
+        meaning: "Disk I/O mechanism. auto uses io_uring if the system allows it, and threads otherwise."),
     SettingDefinition(
         "myelin.rpc.port", .int, default: "9190", .between(0, 65535),
-        meaning:
-            "Port for the myelin tool and for other nodes. 0 lets the system choose; a controller on its own takes 9191."
-    ),
+        meaning: "Port for the myelin tool and for other nodes. 0 lets the system choose. A dedicated controller "
+            + "defaults to 9191."),
     SettingDefinition(
         "myelin.admin.port", .int, default: "9644", .between(0, 65535),
         meaning: "Port for /metrics, /healthz and /readyz. 0 lets the system choose."),

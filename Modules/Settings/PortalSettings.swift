@@ -10,20 +10,19 @@ let portalSettings: [SettingDefinition] = [
         meaning: "Address that the portal listens on; empty: every address of the machine."),
     SettingDefinition(
         "myelin.portal.cluster", .string, default: nil, .nonEmpty,
-        meaning: "RPC addresses of some brokers of the cluster, host:port,host:port, for a portal of its own process."),
+        meaning: "RPC addresses of some of the cluster's brokers, host:port,host:port, for a portal that runs as a "
+            + "separate process."),
     SettingDefinition(
         "myelin.portal.environment", .string, default: "production", .nonEmpty,
-        meaning: "What people call the portal's cluster."),
+        meaning: "Name under which the portal shows its own cluster."),
     SettingDefinition(
         "myelin.portal.environments", .list, default: "", .namedTexts,
-        meaning:
-            "Further clusters that tenants can use, each by what people call it and the RPC address of a broker: test=t1.example.org:9190. A name may come again with another broker."
-    ),
+        meaning: "Further clusters that tenants can use, each as a name and a broker's RPC address: "
+            + "test=t1.example.org:9190. Repeat a name to list more brokers."),
     SettingDefinition(
         "myelin.portal.environments.keystores", .list, default: "", .namedTexts,
-        meaning:
-            "Where a further cluster has an authority or a name of its own: the PEM file that the portal proves itself by there, test=/etc/myelin/portal-test.pem. Else it is ssl.keystore.location."
-    ),
+        meaning: "PEM file with the portal's certificate for a further cluster that has its own certificate authority "
+            + "or name: test=/etc/myelin/portal-test.pem. Other clusters use ssl.keystore.location."),
     SettingDefinition(
         "myelin.portal.client.truststore.location", .string, default: nil, .nonEmpty,
         meaning:
@@ -31,44 +30,41 @@ let portalSettings: [SettingDefinition] = [
     ),
     SettingDefinition(
         "myelin.portal.ssl.keystore.location", .string, default: nil, .nonEmpty,
-        meaning:
-            "PEM file with the certificate that browsers see, those of the authorities between, and its private key. Read again when it changes. Not set: pages and API are served without TLS."
-    ),
+        meaning: "PEM file with the certificate that browsers see, any intermediate certificates, and the private key. "
+            + "Reloaded when it changes. Not set: pages and API are served without TLS."),
     SettingDefinition(
         "myelin.portal.admins", .list, default: "",
-        meaning:
-            "Email addresses of the platform's administrators, who sign in through the provider of myelin.portal.oidc.issuer. Empty: the first account that registers is one."
-    ),
+        meaning: "Email addresses of the platform's administrators, who sign in through the provider of "
+            + "myelin.portal.oidc.issuer. Empty: the first account that registers becomes an administrator."),
     SettingDefinition(
         "myelin.portal.registration", .boolean, default: "true",
-        meaning: "Whether people make accounts themselves."),
+        meaning: "Whether users can register their own accounts."),
     SettingDefinition(
         "myelin.portal.webhook.hosts", .list, default: "",
-        meaning: "Hosts of webhooks that may have an address of a private network; others need a public one."),
+        meaning: "Webhook hosts that may resolve to a private address. All others must have a public address."),
     SettingDefinition(
         "myelin.portal.password.cost", .int, default: "15", .between(4, 17),
-        meaning:
-            "Binary logarithm of scrypt's rounds for new passwords. One more doubles time and memory of a sign-in; 15 takes 32 MiB."
-    ),
+        meaning: "Base-2 logarithm of scrypt's rounds for new passwords. Each step doubles the time and memory of a "
+            + "sign-in; 15 takes 32 MiB."),
     SettingDefinition(
         "myelin.portal.address", .string, default: nil, .beginning(["https://", "http://"]),
-        meaning: "Where browsers reach the portal, https://portal.example.com. Cookies need TLS if it begins so."),
+        meaning: "URL at which browsers reach the portal, such as https://portal.example.com. With https, cookies "
+            + "require TLS."),
     SettingDefinition(
         "myelin.portal.oidc.issuer", .string, default: nil, .beginning(["https://"]),
-        meaning:
-            "Identity provider (OpenID Connect) through which people sign in too. Needs myelin.portal.oidc.client.id and myelin.portal.address; the provider has to allow that address with /sign-in/provider/done."
-    ),
+        meaning: "OpenID Connect provider through which users can also sign in. Needs myelin.portal.oidc.client.id and "
+            + "myelin.portal.address; the provider must allow redirects to that address followed by "
+            + "/sign-in/provider/done."),
     SettingDefinition(
         "myelin.portal.oidc.client.id", .string, default: nil, .nonEmpty,
-        meaning: "What the identity provider calls this portal."),
+        meaning: "Client id of this portal at the identity provider."),
     SettingDefinition(
         "myelin.portal.oidc.client.secret", .password, default: nil,
-        meaning: "What the portal proves itself by to the identity provider, where that asks for it."),
+        meaning: "Client secret of this portal, if the identity provider requires one."),
     SettingDefinition(
         "myelin.portal.oidc.truststore.location", .string, default: nil, .nonEmpty,
-        meaning:
-            "PEM file of the authority behind the identity provider's certificate. Absent: the system's authorities."
-    ),
+        meaning: "PEM file with the authority that issued the identity provider's certificate. Not set: the system's "
+            + "authorities."),
 ]
 
 extension BrokerKey where Value == Int {

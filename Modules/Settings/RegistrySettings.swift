@@ -4,14 +4,12 @@
 let registrySettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.registry.port", .int, default: nil, .between(0, 65535),
-        meaning:
-            "Port for the schema registry's REST API; 0 takes any free one. Not set: 8081, or any free one where that is taken."
-    ),
+        meaning: "Port for the schema registry's REST API; 0 takes any free one. Not set: 8081, or any free port if "
+            + "that is in use."),
     SettingDefinition(
         "myelin.registry.listener", .string, default: nil, .nonEmpty,
-        meaning:
-            "The Kafka listener whose address, TLS and demand for a login the registry's port shares. Not set: the first."
-    ),
+        meaning: "Kafka listener whose address, TLS and authentication the registry's port shares. Not set: the first "
+            + "listener."),
     SettingDefinition(
         "myelin.registry.http.enable", .boolean, default: "true",
         meaning:

@@ -8,82 +8,74 @@ let securitySettings: [SettingDefinition] = tlsSettings + loginSettings + access
 private let tlsSettings: [SettingDefinition] = [
     SettingDefinition(
         "ssl.keystore.location", .string, default: nil, .nonEmpty,
-        meaning:
-            "PEM file with the certificate of this node, those of the authorities between, and its private key. Read again when it changes."
-    ),
+        meaning: "PEM file with this node's certificate, any intermediate certificates, and the private key. Reloaded "
+            + "when it changes."),
     SettingDefinition(
         "ssl.keystore.type", .string, default: "PEM", .oneOf(["PEM"]), meaning: "Format of ssl.keystore.location."),
     SettingDefinition(
         "myelin.ssl.key.location", .string, default: nil, .nonEmpty,
-        meaning: "PEM file with the private key, where ssl.keystore.location has none."),
+        meaning: "PEM file with the private key, if ssl.keystore.location does not contain it."),
     SettingDefinition(
-        "ssl.key.password", .password, default: nil, meaning: "Password of the private key, where it is encrypted."),
+        "ssl.key.password", .password, default: nil, meaning: "Password of the private key, if it is encrypted."),
     SettingDefinition(
         "ssl.truststore.location", .string, default: nil, .nonEmpty,
-        meaning:
-            "PEM file with the authorities whose certificates are trusted, of clients and of other nodes. Read again when it changes."
-    ),
+        meaning: "PEM file with the authorities that are trusted for certificates of clients and other nodes. Reloaded "
+            + "when it changes."),
     SettingDefinition(
         "ssl.truststore.type", .string, default: "PEM", .oneOf(["PEM"]), meaning: "Format of ssl.truststore.location."),
     SettingDefinition(
         "myelin.ssl.crl.location", .string, default: nil, .nonEmpty,
-        meaning:
-            "PEM file with revocation lists of the trusted authorities. Read again when it changes; connections of revoked certificates are then closed."
-    ),
+        meaning: "PEM file with revocation lists of the trusted authorities. Reloaded when it changes; connections "
+            + "with revoked certificates are then closed."),
     SettingDefinition(
         "ssl.client.auth", .string, default: "none", .oneOf(["none", "requested", "required"]),
-        meaning: "Whether clients of listeners with TLS show a certificate."),
+        meaning: "Whether clients of TLS listeners must present a certificate."),
     SettingDefinition(
         "ssl.enabled.protocols", .list, default: "TLSv1.2,TLSv1.3", .someOf(["TLSv1.2", "TLSv1.3"]),
-        meaning: "Versions of TLS that are spoken."),
+        meaning: "Enabled TLS versions."),
     SettingDefinition(
         "ssl.cipher.suites", .list, default: "",
-        meaning: "Cipher suites by OpenSSL's names, instead of all that are sound."),
+        meaning: "Enabled cipher suites, by their OpenSSL names. Empty: all secure ones."),
     SettingDefinition(
         "ssl.principal.mapping.rules", .string, default: "DEFAULT", .principalMapping,
-        meaning:
-            "How the name of a client's certificate becomes the name of a user: RULE:pattern/replacement/[LU], separated by commas, the first whose pattern matches; DEFAULT is the whole name."
-    ),
+        meaning: "Rules that map the name in a client's certificate to a user name: RULE:pattern/replacement/[LU], "
+            + "separated by commas. The first matching rule applies; DEFAULT keeps the whole name."),
     SettingDefinition(
         "myelin.rpc.tls", .string, default: "off", RPCEncryption.allowedValues,
-        meaning:
-            "TLS between nodes, and of the myelin tool. accepted: served beside plaintext; preferred: also used towards other nodes; required: nothing else is served, and other nodes must show a certificate of this cluster."
-    ),
+        meaning: "TLS for RPC between nodes and from the myelin tool. accepted: served alongside plaintext; preferred: "
+            + "also used for connections to other nodes; required: plaintext is refused, and other nodes must "
+            + "present a certificate of this cluster."),
     SettingDefinition(
         "myelin.admin.tls", .boolean, default: "false",
-        meaning:
-            "Serve metrics, health and readiness with TLS. Where authorizer.class.name is set, a broker's metrics are then for clients that may describe the cluster: with a certificate, or with a password or token over HTTP."
-    ),
+        meaning: "Serve metrics, health and readiness with TLS. If authorizer.class.name is set, a broker then serves "
+            + "metrics only to clients that may describe the cluster, authenticated by a certificate, or by a "
+            + "password or token over HTTP."),
 ]
 
 private let loginSettings: [SettingDefinition] = [
     SettingDefinition(
         "sasl.enabled.mechanisms", .list, default: SaslMechanism.allCases.map(\.rawValue).joined(separator: ","),
         .someOf(SaslMechanism.allCases.map(\.rawValue)),
-        meaning:
-            "How clients of SASL listeners may prove who they are. PLAIN and OAUTHBEARER are served with TLS only; OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url."
-    ),
+        meaning: "Mechanisms by which clients of SASL listeners may authenticate. PLAIN and OAUTHBEARER are served "
+            + "with TLS only; OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url."),
     SettingDefinition(
         "myelin.sasl.plaintext.secrets", .boolean, default: "false",
-        meaning:
-            "Serve PLAIN and OAUTHBEARER without TLS too, where whoever listens on the way learns passwords and tokens."
-    ),
+        meaning: "Serve PLAIN and OAUTHBEARER without TLS too. An eavesdropper can then read passwords and tokens."),
     SettingDefinition(
         "connections.max.reauth.ms", .long, default: "0", .atLeast(0), .milliseconds,
-        meaning:
-            "Time after which a client must prove again who it is (KIP-368), else its connection is closed. 0: never."),
+        meaning: "Time after which a client must authenticate again (KIP-368), or its connection is closed. 0: never."),
     SettingDefinition(
         "sasl.oauthbearer.jwks.endpoint.url", .string, default: nil, .beginning(["https://", "file://"]),
-        meaning: "Where the keys are that sign tokens: an https URL, or file:// and a path."),
+        meaning: "Location of the keys that verify tokens: an https URL, or file:// and a path."),
     SettingDefinition(
         "sasl.oauthbearer.jwks.endpoint.refresh.ms", .long, default: "3600000", .atLeast(1_000), .milliseconds,
-        meaning: "How often the keys that sign tokens are read again."),
+        meaning: "How often the keys that verify tokens are reloaded."),
     SettingDefinition(
         "sasl.oauthbearer.expected.issuer", .string, default: nil, .nonEmpty,
         meaning: "Issuer (iss) that tokens must have."),
     SettingDefinition(
         "sasl.oauthbearer.expected.audience", .list, default: "",
-        meaning: "Audiences (aud) of which tokens must have one. Empty: any."),
+        meaning: "Audiences (aud), one of which a token must have. Empty: any."),
     SettingDefinition(
         "sasl.oauthbearer.sub.claim.name", .string, default: "sub", .nonEmpty,
         meaning: "Claim of a token that names the user."),
@@ -95,25 +87,23 @@ private let loginSettings: [SettingDefinition] = [
 private let accessSettings: [SettingDefinition] = [
     SettingDefinition(
         "authorizer.class.name", .string, default: "", .oneOf(authorizerNames),
-        meaning:
-            "StandardAuthorizer: clients may do what access rules allow, and nothing else. Empty: everybody may do everything. The same on all nodes."
-    ),
+        meaning: "StandardAuthorizer: clients may do only what access rules allow. Empty: all clients may do "
+            + "everything. Must be the same on all nodes."),
     SettingDefinition(
         "super.users", .string, default: "", .principals,
-        meaning: "Who may do everything whatever the rules say: User:name or Role:name, separated by semicolons."),
+        meaning: "Principals that may do everything regardless of the rules: User:name or Role:name, separated by "
+            + "semicolons."),
     SettingDefinition(
         "allow.everyone.if.no.acl.found", .boolean, default: "false",
-        meaning: "Whether everybody may use what no access rule is about."),
+        meaning: "Whether all clients may use a resource that has no access rules."),
     SettingDefinition(
         "myelin.authorizer.rehearsal", .boolean, default: "false",
-        meaning:
-            "Do what the access rules refuse all the same, and tell the audit: to find out who lacks a rule before they count."
-    ),
+        meaning: "Allow what the access rules would refuse, and record it in the audit log. Use this to find missing "
+            + "rules before enforcing them."),
     SettingDefinition(
         "myelin.audit.enable", .boolean, default: nil,
-        meaning:
-            "Whether logins, refusals and administrative acts are written to the topic __audit. Not set: where authorizer.class.name is set."
-    ),
+        meaning: "Whether logins, refusals and administrative actions are written to the topic __audit. Not set: "
+            + "enabled if authorizer.class.name is set."),
 ]
 
 /// Kafka's class names are accepted so that its configuration files work unchanged. No code is loaded by them.

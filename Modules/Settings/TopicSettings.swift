@@ -8,7 +8,7 @@ let topicSettings: [SettingDefinition] =
 private let topicSizeSettings: [SettingDefinition] = [
     SettingDefinition(
         "segment.bytes", .int, default: nil, .atLeast(1_048_576), .bytes, from: ["log.segment.bytes"],
-        meaning: "Size at which a segment is closed and the next one begun."),
+        meaning: "Size at which a segment is closed and a new one is started."),
     SettingDefinition(
         "retention.bytes", .long, default: nil, .any, .bytes, from: ["log.retention.bytes"],
         meaning: "Size of a partition past which its oldest segments are removed. Negative: no limit."),
@@ -20,14 +20,14 @@ private let topicSizeSettings: [SettingDefinition] = [
         meaning: "Size of an offset index at which its segment is closed."),
     SettingDefinition(
         "max.message.bytes", .int, default: nil, .between(0, batchByteCountLimit), .bytes, from: ["message.max.bytes"],
-        meaning: "Largest record batch that is accepted, as it travels, after compression."),
+        meaning: "Largest record batch that is accepted, measured after compression."),
 ]
 
 private let topicTimeSettings: [SettingDefinition] = [
     SettingDefinition(
         "segment.ms", .long, default: nil, .atLeast(1), .milliseconds,
         from: ["log.roll.ms", .hours("log.roll.hours")],
-        meaning: "Age at which a segment is closed and the next one begun."),
+        meaning: "Age at which a segment is closed and a new one is started."),
     SettingDefinition(
         "retention.ms", .long, default: nil, .atLeast(-1), .milliseconds,
         from: ["log.retention.ms", .minutes("log.retention.minutes"), .hours("log.retention.hours")],
@@ -35,11 +35,11 @@ private let topicTimeSettings: [SettingDefinition] = [
     SettingDefinition(
         "message.timestamp.before.max.ms", .long, default: nil, .atLeast(0), .milliseconds,
         from: ["log.message.timestamp.before.max.ms"],
-        meaning: "How far a record's time may lie behind the broker's clock before the record is refused."),
+        meaning: "How far a record's timestamp may be behind the broker's clock before the record is refused."),
     SettingDefinition(
         "message.timestamp.after.max.ms", .long, default: nil, .atLeast(0), .milliseconds,
         from: ["log.message.timestamp.after.max.ms"],
-        meaning: "How far a record's time may lie ahead of the broker's clock before the record is refused."),
+        meaning: "How far a record's timestamp may be ahead of the broker's clock before the record is refused."),
 ]
 
 private let topicContentSettings: [SettingDefinition] = [
@@ -51,14 +51,13 @@ private let topicContentSettings: [SettingDefinition] = [
     SettingDefinition(
         "message.timestamp.type", .string, default: nil, TimestampChoice.allowedValues,
         from: ["log.message.timestamp.type"],
-        meaning: "Whose time a record carries: the producer's (CreateTime) or the broker's (LogAppendTime)."),
+        meaning: "Which timestamp a record carries: the producer's (CreateTime) or the broker's (LogAppendTime)."),
     SettingDefinition(
         "compression.type", .string, default: nil, CompressionChoice.allowedValues, from: ["compression.type"],
         meaning: "Codec that batches are stored with. producer keeps what the producer chose."),
     SettingDefinition(
         "min.insync.replicas", .int, default: nil, .atLeast(1), .count, from: ["min.insync.replicas"],
-        meaning:
-            "In-sync replicas without which a produce with acks=all is refused; all of them where there are fewer."),
+        meaning: "Minimum number of in-sync replicas for a produce with acks=all, capped at the number of replicas."),
     SettingDefinition(
         "write.caching", .boolean, default: nil, from: ["write.caching"],
         meaning: "Whether acks=all is answered from replicated memory, without waiting for the disk."),
@@ -67,30 +66,31 @@ private let topicContentSettings: [SettingDefinition] = [
         from: ["unclean.leader.election.enable"], meaning: uncleanElectionMeaning),
     SettingDefinition(
         "myelin.owner", .string, default: "", .topicName,
-        meaning: "Tenant, which is a team, that the topic belongs to. Empty: nobody."),
+        meaning: "Tenant (team) that owns the topic. Empty: no owner."),
     SettingDefinition(
         "leader.replication.throttled.replicas", .list, default: "", .throttledReplicas,
-        meaning: "Replicas that their leader sends to no faster than leader.replication.throttled.rate says."),
+        meaning: "Replicas to which the leader sends at most leader.replication.throttled.rate."),
     SettingDefinition(
         "follower.replication.throttled.replicas", .list, default: "", .throttledReplicas,
-        meaning: "Replicas that follow no faster than follower.replication.throttled.rate says."),
+        meaning: "Replicas that receive at most follower.replication.throttled.rate as followers."),
 ]
 
 private let topicCompactionSettings: [SettingDefinition] = [
     SettingDefinition(
         "min.cleanable.dirty.ratio", .double, default: nil, .fraction, from: ["log.cleaner.min.cleanable.ratio"],
-        meaning: "Share of bytes not compacted yet above which a partition is compacted."),
+        meaning: "Share of uncompacted bytes above which a partition is compacted."),
     SettingDefinition(
         "min.compaction.lag.ms", .long, default: nil, .atLeast(0), .milliseconds,
-        from: ["log.cleaner.min.compaction.lag.ms"], meaning: "Age before which a record is not compacted away."),
+        from: ["log.cleaner.min.compaction.lag.ms"], meaning: "Minimum age of a record before compaction may remove it."
+    ),
     SettingDefinition(
         "max.compaction.lag.ms", .long, default: nil, .atLeast(1), .milliseconds,
         from: ["log.cleaner.max.compaction.lag.ms"],
-        meaning: "Age past which a record is compacted, however few there are."),
+        meaning: "Age past which a record is compacted, however little of the log is uncompacted."),
     SettingDefinition(
         "delete.retention.ms", .long, default: nil, .atLeast(0), .milliseconds,
         from: ["log.cleaner.delete.retention.ms"],
-        meaning: "Time for which tombstones and markers can still be read after compaction has met them."),
+        meaning: "How long tombstones and transaction markers stay readable after compaction first reaches them."),
     SettingDefinition(
         "file.delete.delay.ms", .long, default: nil, .atLeast(0), .milliseconds,
         from: ["log.segment.delete.delay.ms"],

@@ -7,20 +7,20 @@ let transactionSettings: [SettingDefinition] = [
         meaning: "Longest time-out that a transactional producer may ask for."),
     SettingDefinition(
         "transactional.id.expiration.ms", .int, default: "604800000", .atLeast(1), .milliseconds,
-        meaning: "Time after which a transactional id that nobody uses is forgotten."),
+        meaning: "Time after which an unused transactional id is removed."),
     SettingDefinition(
         "transaction.remove.expired.transaction.cleanup.interval.ms", .int, default: "3600000", .atLeast(1),
-        .milliseconds, meaning: "Time between two searches for transactional ids that nobody uses."),
+        .milliseconds, meaning: "Interval of the check for expired transactional ids."),
     SettingDefinition(
         "transaction.state.log.num.partitions", .int, default: "50", .between(1, 10_000), .count,
         effect: .onControllers,
-        meaning:
-            "Partitions of __transaction_state when it is created. Do not change it afterwards: transactional ids would lose their place."
-    ),
+        meaning: "Partitions of __transaction_state when it is created. Do not change it afterwards: transactional ids "
+            + "would be mapped to other partitions."),
     SettingDefinition(
         "transaction.state.log.replication.factor", .int, default: "3", .between(1, 32767), .count,
         effect: .onControllers,
-        meaning: "Replicas of __transaction_state when it is created; no more than there are brokers then."),
+        meaning: "Replication factor of __transaction_state. With fewer brokers it starts lower and is raised as "
+            + "brokers join."),
     SettingDefinition(
         "transaction.state.log.segment.bytes", .int, default: "104857600", .atLeast(1_048_576), .bytes,
         effect: .onControllers, meaning: "Segment size of __transaction_state when it is created."),

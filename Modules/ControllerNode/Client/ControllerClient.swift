@@ -248,7 +248,7 @@ extension ControllerClient {
             let item: Controller.MetadataItem = try payload.decoded()
             handle(.itemReceived(item, attachment: payload.attachment, stream: stream))
         } catch {
-            report("controller \(endpoint.place) sent an item that does not decode: \(error)")
+            report("controller \(endpoint.place) sent an item that cannot be decoded: \(error)")
             link.unfollow()
             handle(.followEnded(stream: stream))
         }

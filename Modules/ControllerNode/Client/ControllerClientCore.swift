@@ -289,7 +289,7 @@ public struct ControllerClientCore: Sendable {
             case .records: try receive(records: attachment, item, &effects)
             }
         } catch {
-            effects.append(.report("controller \(followed?.place ?? "") sent what does not read: \(error)"))
+            effects.append(.report("controller \(followed?.place ?? "") sent data that cannot be decoded: \(error)"))
             effects.append(.unfollow)
             loseFollowed(at: now)
         }

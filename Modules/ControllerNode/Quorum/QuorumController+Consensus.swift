@@ -190,11 +190,12 @@ extension SubmitRefusal {
             case .notVoter: .illegalVoterChange("no voter has this id and directory")
             case .lastVoter: .illegalVoterChange("the last voter cannot be removed: add another one first")
             case .wouldLoseMajority(let missing): .lostMajority(missing)
-            case .tooManyVoters(let limit): .illegalVoterChange("a quorum has at most \(limit) voters")
+            case .tooManyVoters(let limit): .illegalVoterChange("a quorum can have at most \(limit) voters")
             case .notCaughtUp:
-                .illegalVoterChange("the controller did not catch up with the log: look whether it runs and is reached")
+                .illegalVoterChange(
+                    "the controller did not catch up with the log: check that it is running and reachable")
             case .transferTimedOut:
-                .illegalVoterChange("the controller to take over did not win the election in time; nothing was changed")
+                .illegalVoterChange("the target controller did not win the election in time; nothing was changed")
             }
     }
 

@@ -40,7 +40,7 @@ extension ControllerLoop {
         loop.schedule(afterMilliseconds: milliseconds) { [weak self] in
             self?.loop.probeListener(at: address) { [weak self] in
                 guard let self, isServing else { return }
-                log.notice("\(node) has ended: nobody listens at \(address)", limitedBy: "ended-\(node)")
+                log.notice("\(node) has ended: nothing listens at \(address)", limitedBy: "ended-\(node)")
                 done()
                 scheduleTurn()
             }

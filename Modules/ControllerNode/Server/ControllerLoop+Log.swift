@@ -27,9 +27,9 @@ extension ControllerLoop {
     }
 
     private static func status(of broker: BrokerRecord?) -> String {
-        guard let broker else { return "is forgotten" }
-        if broker.isFenced { return "is fenced: it leads nothing" }
-        if broker.isInControlledShutdown { return "is about to leave" }
-        return broker.isDraining ? "takes part, and is being drained" : "takes part"
+        guard let broker else { return "is unregistered" }
+        if broker.isFenced { return "is fenced and leads no partitions" }
+        if broker.isInControlledShutdown { return "is shutting down" }
+        return broker.isDraining ? "is active and being drained" : "is active"
     }
 }

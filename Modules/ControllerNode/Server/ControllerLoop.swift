@@ -295,7 +295,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
             return RPCError(.unauthorized, "only controllers take part in the quorum, and this is a \(peer.role)")
         }
         guard (1...Int32(UInt16.max)).contains(request.endpoint.port) else {
-            return RPCError(.invalidRequest, "\(request.endpoint.port) is no port")
+            return RPCError(.invalidRequest, "\(request.endpoint.port) is not a valid port")
         }
         guard request.recipient == identity.node else {
             return RPCError(
@@ -355,7 +355,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
         guard isServing else { return nil }
         guard senders[peer]?.incarnation == incarnation else {
             return RPCError(
-                .refused, "another process has called itself controller \(peer) since",
+                .refused, "another process has since identified itself as controller \(peer)",
                 remedy: "Stop one of them, and give it an empty folder of its own.", isRetryable: true)
         }
         senders[peer]?.lastHeard = loop.now
@@ -363,7 +363,7 @@ final class ControllerLoop: QuorumPort, @unchecked Sendable {
             controller.receive(try RaftMessage(decoding: bytes), from: peer, at: time)
             scheduleTurn()
         } catch {
-            log.warning("controller \(peer) sent a message that does not read: \(error)", limitedBy: "raft-\(peer)")
+            log.warning("controller \(peer) sent a message that cannot be decoded: \(error)", limitedBy: "raft-\(peer)")
         }
         return nil
     }

@@ -33,7 +33,7 @@ extension ControllerStartFailure: CustomStringConvertible {
             "\(path) is a copy of the data folder on which another process runs at \(original): give this controller a "
                 + "node.id and an empty folder of its own, or stop the other one"
         case .listener(.addressUnusable(let address)):
-            "\(address) is no address of this machine: set myelin.rpc.host to one that is, or to ::"
+            "\(address) is not an address of this machine: set myelin.rpc.host to one that is, or to ::"
         case .listener(let fault): "\(fault)"
         }
     }
@@ -107,7 +107,8 @@ public final class ControllerServer: Sendable {
         if server.address.isLoopback, !own.isLoopback {
             // Debian gives a machine's own name an address of 127.0.0.0/8.
             log.warning(
-                "\(own.host) is \(server.address.host) here, where only this machine reaches it: set myelin.rpc.host")
+                "\(own.host) resolves to \(server.address.host), which only this machine can reach: set myelin.rpc.host"
+            )
         }
         return ControllerServer(server: server, member: member, lock: lock, diskMechanism: mechanism)
     }

@@ -61,8 +61,8 @@ extension TLSContext.Event {
     /// - Parameter listener: The name of the listener that uses the TLS files.
     public func write(to log: EventLog, of listener: String) {
         switch self {
-        case .renewed: log.notice("listener \(listener) has read its certificates again")
-        case .notRenewed(let fault): log.error("listener \(listener) goes on with the certificates it has: \(fault)")
+        case .renewed: log.notice("listener \(listener) has reloaded its certificates")
+        case .notRenewed(let fault): log.error("listener \(listener) keeps its current certificates: \(fault)")
         case .refused(let host, let fault):
             log.notice("listener \(listener) refused \(host): \(fault)", limitedBy: "tls.refused")
         }

@@ -21,7 +21,7 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
         case .duplicateID(let id):
             "broker \(id) is running already: give this one another node.id, or stop the other and try again"
         case .copiedDirectory(let other):
-            "the data folder is a copy of that of broker \(other): begin with an empty folder"
+            "the data folder is a copy of broker \(other)'s: start with an empty folder"
         case .clockSkew(let milliseconds, let limit):
             "the clock is \(ClockSkew(milliseconds: milliseconds)) the controller's, "
                 + "\(limit / 1000) s are allowed (myelin.clock.skew.max.ms): set the clock"
@@ -68,17 +68,17 @@ extension UpdateFeatureRefusal: CustomStringConvertible {
         switch self {
         case .unknownFeature(let name): "there is no feature '\(name)'"
         case .unsupportedLevel(let level, let supported):
-            "level \(level) is not known: \(supported.levelMin) to \(supported.levelMax) are"
+            "level \(level) is not supported: the supported levels are \(supported.levelMin) to \(supported.levelMax)"
         case .unsupportedByBroker(let id): "broker \(id) does not understand the level: upgrade it first"
         case .unsupportedByController(let id):
-            "controller \(id) does not understand the level, or is not there to say: upgrade, start or remove it first"
-        case .downgrade(let current): "the level is \(current), and the request does not allow to go down"
+            "controller \(id) does not understand the level, or has not been heard from: upgrade, start or remove it first"
+        case .downgrade(let current): "the level is \(current), and the request does not allow a downgrade"
         case .factsInUse(let current):
-            "the metadata holds what only level \(current) can say, such as a second broker, a reassignment, or a "
+            "the metadata holds data that needs level \(current), such as a second broker, a reassignment, or a "
                 + "partition without leader"
-        case .unsafeDowngrade: "no feature can go down with a loss: ask for a safe downgrade"
+        case .unsafeDowngrade: "no feature supports an unsafe downgrade: ask for a safe downgrade"
         case .duplicate: "the request names the feature more than once"
-        case .required: "the feature cannot be off"
+        case .required: "the feature cannot be turned off"
         }
     }
 }
@@ -111,8 +111,8 @@ extension InSyncRefusal: CustomStringConvertible {
         case .fencedLeaderEpoch(let current): "the leader epoch is \(current) by now"
         case .notLeader(let current): "the leader is broker \(current)"
         case .stalePartitionEpoch(let current): "the partition epoch is \(current) by now"
-        case .invalidMembers: "the in-sync set must be replicas, each once, with the leader"
-        case .ineligible(let id): "broker \(id) is fenced, leaves, or has registered again since"
+        case .invalidMembers: "the in-sync set must consist of distinct replicas and include the leader"
+        case .ineligible(let id): "broker \(id) is fenced, is shutting down, or has registered again"
         }
     }
 }
@@ -121,7 +121,7 @@ extension ElectLeaderRefusal: CustomStringConvertible {
     public var description: String {
         switch self {
         case .unknownPartition: "there is no such partition"
-        case .notNeeded: "the partition has the leader that was asked for"
+        case .notNeeded: "the partition already has the requested leader"
         case .preferredNotAvailable(let id): "the preferred replica \(id) is not live or not in sync"
         case .noReplicaLives: "no replica is live"
         }
@@ -132,7 +132,7 @@ extension ReportLossRefusal: CustomStringConvertible {
     public var description: String {
         switch self {
         case .unknownLoss: "no unclean election began this leader epoch"
-        case .impossibleAccount: "what the replica gave up ends before it begins"
+        case .impossibleAccount: "the range that the replica truncated ends before it begins"
         }
     }
 }
@@ -144,7 +144,7 @@ extension ReassignmentRefusal: CustomStringConvertible {
         case .duplicate: "the request names the partition more than once"
         case .invalidAssignment(let problem): problem.description
         case .replicationFactor(let current, let asked):
-            "the partition has \(current) replicas, \(asked) are another number, which the request does not allow"
+            "the partition has \(current) replicas, and the request does not allow changing that to \(asked)"
         case .notUnderWay: "no reassignment of the partition is under way"
         case .losesInSyncReplicas: "no replica that has all acknowledged records would stay"
         case .brokerIsFull(let shortage): shortage.description

@@ -33,7 +33,7 @@ extension CreateTopicRefusal: CustomStringConvertible {
         case .tooManyPartitions(let count, let limit):
             "\(count) partitions: a topic has at most \(limit) (myelin.topic.partitions.max)"
         case .clusterIsFull(let count, let limit):
-            "the cluster would have \(count) partitions, it has at most \(limit) (myelin.cluster.partitions.max)"
+            "the cluster would have \(count) partitions, and the limit is \(limit) (myelin.cluster.partitions.max)"
         case .invalidReplicationFactor(let factor): "replication factor \(factor): 1 or more, or -1 for the default"
         case .brokerIsFull(let shortage): shortage.description
         case .tooFewBrokers(let factor, let count): "replication factor \(factor) with \(count) live brokers"
@@ -65,11 +65,11 @@ extension CreatePartitionsRefusal: CustomStringConvertible {
         case .duplicate: "the request names the topic more than once"
         case .isInternal: "the topic is internal: the number of its partitions cannot change"
         case .notMore(let current, let asked):
-            "the topic has \(current) partitions, \(asked) are not more: partitions can only be added"
+            "the topic has \(current) partitions and \(asked) were requested: partitions can only be added"
         case .tooManyPartitions(let count, let limit):
             "\(count) partitions: a topic has at most \(limit) (myelin.topic.partitions.max)"
         case .clusterIsFull(let count, let limit):
-            "the cluster would have \(count) partitions, it has at most \(limit) (myelin.cluster.partitions.max)"
+            "the cluster would have \(count) partitions, and the limit is \(limit) (myelin.cluster.partitions.max)"
         case .brokerIsFull(let shortage): shortage.description
         case .tooFewBrokers(let factor, let count): "replication factor \(factor) with \(count) live brokers"
         case .assignmentCount(let expected, let found): "\(found) assignments for \(expected) new partitions"
@@ -89,7 +89,7 @@ extension AlterConfigRefusal: CustomStringConvertible {
             "the resource type is not supported"
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .illegalTopicName(let problem): problem.description
-        case .invalidBrokerID(let name): "'\(name)' is no broker id"
+        case .invalidBrokerID(let name): "'\(name)' is not a valid broker id"
         case .unknownBroker(let id): "there is no broker \(id)"
         case .setting(let error): error.description
         case .nullValue(let name): "\(name) has no value"
@@ -99,7 +99,7 @@ extension AlterConfigRefusal: CustomStringConvertible {
             "\(name) is one value for all brokers: change it for all of them; it cannot be removed"
         case .missingName: "a subscription to client metrics needs a name"
         case .tooManySubscriptions(let countMax):
-            "there are \(countMax) subscriptions to client metrics, which is the most"
+            "there are \(countMax) client metrics subscriptions, which is the limit"
         case .levelTooLow(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), and this needs \(needed): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version"
