@@ -41,7 +41,7 @@ struct BrokerRegistry: Server {
         node.attach(service)
     }
 
-    /// Brokers that share a machine and name no port for their registries start all the same.
+    /// Opens the registry's port. Brokers that share a machine and configure no registry port can all still start.
     private static func listen(
         for service: RegistryService, _ node: BrokerNode, _ settings: BrokerSettings, _ log: ProcessLog
     ) async throws -> RegistryListener {
@@ -55,7 +55,7 @@ struct BrokerRegistry: Server {
         }
     }
 
-    /// To be called once the broker has joined its cluster: before, its metadata may lack `_schemas`.
+    /// Starts reading `_schemas`. Call it after the broker has joined its cluster, when its metadata has that topic.
     func follow() async { await service.start() }
 
     func stop() async {

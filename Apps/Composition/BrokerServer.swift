@@ -15,10 +15,10 @@ package struct BrokerServer: Server {
     private let rpc: RPCServer
     private let endpoint: AdminEndpoint
     private let registry: BrokerRegistry
-    /// What else the process serves.
+    /// Another server that runs in the same process.
     private var companion: (any Server)?
 
-    /// Starts what else a process serves, once its broker does; nil: nothing.
+    /// Starts another server in the same process once the broker is serving; returns nil if there is none.
     package typealias CompanionStart = @Sendable (_ rpc: NetworkAddress) async throws -> (any Server)?
 
     /// Serves until the process is asked to stop, or until the broker cannot go on.
@@ -83,7 +83,8 @@ package struct BrokerServer: Server {
         }
     }
 
-    /// An override that is set for Kafka clients lets more in from an address, but cuts off no broker there.
+    /// The limits of the RPC port. A per-address override for Kafka clients may raise them but never lowers them, so
+    /// that it cannot lock out a broker.
     private static func rpcLimits(_ settings: BrokerSettings, shardCount: Int) -> ConnectionLimits {
         var limits = ConnectionLimits.rpc(shardCount: shardCount)
         let countMax = limits.connectionCountPerAddressMax
@@ -93,7 +94,7 @@ package struct BrokerServer: Server {
         return limits
     }
 
-    /// First nobody needs this broker any more, then it takes no more work, then its logs are closed.
+    /// Hands over the broker's duties, stops taking work, then closes its logs.
     package func stop() async {
         await companion?.stop()
         await node.leaveCluster()

@@ -4,11 +4,11 @@ import Foundation
 package import Settings
 import Yams
 
-/// Gathers settings from where people put them.
+/// Gathers settings from a file, environment variables and the command line.
 package struct Configuration {
     private var layers: SettingLayers
 
-    /// Variables of the ops tool and of infra/local/cluster, which a shell may have set for them.
+    /// Variables for the myelin tool and for infra/local/cluster. A shell may have them set, but they are not settings.
     private static let toolVariables: Set = [
         "MYELIN_CLUSTER", "MYELIN_BINARIES", "MYELIN_USER", "MYELIN_PASSWORD", "MYELIN_PASSWORD_FILE",
         "MYELIN_MECHANISM", "MYELIN_CA", "MYELIN_CERTIFICATE", "MYELIN_PORTAL", "MYELIN_TOKEN",
@@ -24,13 +24,13 @@ package struct Configuration {
         layers.file = try file.map(Self.read) ?? [:]
     }
 
-    /// Whether somebody gave a setting a value.
+    /// Whether a flag, the file or the environment gives the setting a value.
     package func isGiven(_ name: String) -> Bool {
         layers.flags[name] != nil || layers.file[name] != nil
             || layers.environment[BrokerSettings.variable(of: name)] != nil
     }
 
-    /// Gives a setting a value where nobody gave it one.
+    /// Gives a setting a value unless it has been given one.
     package mutating func setDefault(_ name: String, _ value: String) {
         if !isGiven(name) { layers.flags[name] = value }
     }
@@ -40,7 +40,7 @@ package struct Configuration {
         layers.flags[name] = [try settings().text(of: name), element].compactMap { $0 }.joined(separator: ",")
     }
 
-    /// - Throws: `SettingError` for the first value that cannot be.
+    /// - Throws: `SettingError` for the first invalid value.
     package func settings() throws -> BrokerSettings { try BrokerSettings(layers) }
 
     // MARK: File
@@ -57,7 +57,7 @@ package struct Configuration {
         do {
             root = try Yams.compose(yaml: text)
         } catch {
-            // The parser draws the place on lines of its own; ours is one line.
+            // The parser's error spans several lines and marks the position with `^`. Ours must be one line.
             let lines = "\(error)".split(whereSeparator: \.isNewline).filter { !$0.hasSuffix("^") }
             throw UsageError("--config \(path): \(lines.joined(separator: " "))")
         }

@@ -4,16 +4,16 @@ import Foundation
 import Telemetry
 package import Transport
 
-/// What processes that are no brokers answer on their admin port, in the form that brokers answer in.
+/// The admin port responses of processes other than brokers, in the same format that brokers use.
 package enum NodeText {
     /// Labels in their braces, or nothing, and the value.
     package typealias Series = (labels: String, value: String)
 
-    /// The answer of `/healthz` and `/readyz`.
+    /// The response of `/healthz` and `/readyz`.
     ///
     /// - Parameters:
     ///   - word: `healthy` or `ready`.
-    ///   - obstacle: Why it is not; nil: it is.
+    ///   - obstacle: Why the node is not in that state; nil if it is.
     package static func state(_ word: String, unless obstacle: String?) -> HTTPResponse {
         let encoder = JSONEncoder()
         encoder.outputFormatting = .withoutEscapingSlashes
@@ -32,11 +32,11 @@ package enum NodeText {
         "# HELP \(name) \(help)\n# TYPE \(name) \(kind)\n" + series.map { "\(name)\($0) \($1)\n" }.joined()
     }
 
-    /// The metrics that all nodes have: of the process, and of what it was built.
+    /// The metrics that all nodes have: those of the process, and the build information.
     package static func processMetrics(diskMechanism: String) -> String {
         var set = MetricSet()
         ProcessNumbers.read(into: &set)
-        // Like brokers, it does not know its commit.
+        // As in brokers, the commit is not known.
         set.add(1, to: MetricCatalogue.buildInfo, Version.number, "unknown", diskMechanism)
         let families = MetricFamily.families(of: set).filter {
             MetricCatalogue.process.contains($0.metric) || $0.metric == MetricCatalogue.buildInfo

@@ -20,10 +20,10 @@ package struct ProcessLog: Sendable {
         }
     }
 
-    /// Where nodes write.
+    /// The log that nodes write their events to.
     package var events: EventLog { EventLog(logger) }
 
-    /// What the metrics tell of the process.
+    /// The facts about the process that the metrics report.
     package var facts: ProcessFacts {
         ProcessFacts(version: Version.number, suppressedLogLineCount: { [sink] in sink.suppressedLineCount })
     }

@@ -5,11 +5,11 @@ import Foundation
 
 /// The life of a server process around its command: signals, parsing, errors, exit status.
 package enum Program {
-    /// Parses the command line, runs the command it names, and ends the process.
+    /// Parses the command line, runs the command that it names, and ends the process.
     ///
-    /// Exit status 0 after an orderly stop, help and version; 2, with one line on stderr, for what kept it from running.
+    /// The exit status is 0 after an orderly stop, help or version. It is 2, with one line on stderr, after an error.
     package static func run<Command: ParsableCommand>(_ root: Command.Type) async -> Never {
-        // A client that goes away in the middle of an answer is no reason to die.
+        // A client that disconnects during a response must not kill the process.
         signal(SIGPIPE, SIG_IGN)
         do {
             var command = try root.parseAsRoot()

@@ -7,9 +7,9 @@ import Logging
 import Telemetry
 package import Transport
 
-/// What a server process runs, once it is there.
+/// A running server that a process can stop.
 package protocol Server: Sendable {
-    /// Ends in the order that lets work under way finish.
+    /// Stops in an order that lets work in progress finish.
     func stop() async
 }
 
@@ -19,12 +19,12 @@ package struct ServerProcess {
     private let group: ShardLoopGroup
 
     /// - Parameters:
-    ///   - threadCount: Of the shard loops that the server gets.
-    ///   - credentials: What its RPC connections prove themselves by.
+    ///   - threadCount: The number of shard loops that the server gets.
+    ///   - credentials: The credentials for its outgoing RPC connections.
     package init(log: ProcessLog, threadCount: Int, credentials: RPCCredentials) {
         myelin_keep_freed_memory()
         DescriptorLimit.raise()
-        // What a server writes is for nobody else of the machine.
+        // Other users of the machine must not be able to read the server's files.
         umask(0o077)
         self.log = log
         group = ShardLoopGroup(count: threadCount, credentials: credentials)
@@ -36,10 +36,11 @@ package struct ServerProcess {
         case asked(_ signal: String)
     }
 
-    /// Serves until SIGTERM or SIGINT, or until the server cannot go on.
+    /// Serves until SIGTERM or SIGINT, or until the server cannot continue.
     ///
-    /// One that comes while `start` still waits, for controllers say, ends the process at once: nobody was served.
-    /// - Parameter start: Returns when every listener answers. Gets what a server calls that has to end later, and why.
+    /// A signal that arrives while `start` is still waiting, for controllers say, ends the process at once, because no
+    /// client has been served yet.
+    /// - Parameter start: Returns when every listener answers. It gets a callback for reporting a fatal error later.
     package func run<Running: Server>(
         _ start: @escaping @Sendable (ShardLoopGroup, @escaping @Sendable (any Error) -> Void) async throws -> Running
     ) async throws {

@@ -2,7 +2,7 @@
 
 import Foundation
 
-/// Tells whoever started the process how far it is: scripts by a line on stdout, systemd by a datagram.
+/// Reports the process's state to its supervisor: to scripts by a line on stdout, to systemd by a datagram.
 package enum ServiceManager {
     /// Every listener answers. Call it once.
     package static func tellReady() {

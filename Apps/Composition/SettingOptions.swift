@@ -14,7 +14,7 @@ package struct SettingOptions: ParsableArguments {
 
     package init() {}
 
-    /// What `--set` was given, the last value of a setting that was given twice.
+    /// The settings given with `--set`. If one is given twice, the last value wins.
     package func flags() throws -> [String: String] {
         var flags: [String: String] = [:]
         for assignment in assignments {

@@ -11,7 +11,7 @@ import Transport
 /// A portal in a process: what `myelin-portal` runs, and `myelin-standalone` beside its broker.
 package struct PortalProcess: Server {
     private let server: PortalServer
-    /// nil where the broker's answers for both.
+    /// The admin endpoint; nil if the broker's endpoint serves both.
     private var endpoint: PortalEndpoint?
 
     /// Serves until the process is asked to stop.
@@ -41,7 +41,7 @@ package struct PortalProcess: Server {
         let server = try await PortalServer.start(settings, logger: log.logger)
         let scheme = settings.tls == nil ? "http" : "https"
         log.logger.info("the portal serves", metadata: ["portal": "\(scheme)://\(server.address)"])
-        // A proxy before the portal may speak TLS for it.
+        // A proxy in front of the portal may terminate TLS for it.
         if settings.tls == nil, settings.address?.hasPrefix("https://") != true, !server.address.isLoopback {
             log.logger.warning(
                 "passwords reach the portal unencrypted: set myelin.portal.ssl.keystore.location, or myelin.portal.address to the https address of a proxy before it"

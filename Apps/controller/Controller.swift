@@ -50,7 +50,7 @@ struct Run: AsyncParsableCommand {
         var flags = try options.flags()
         if let data { flags["log.dirs"] = data }
         var configuration = try Configuration(flags: flags, file: options.config)
-        // Apart from the brokers' port, so that both run on one machine.
+        // The default differs from the brokers' RPC port, so that both can run on one machine.
         configuration.setDefault("myelin.rpc.port", "9191")
         let settings = try configuration.settings()
         let folder = try settings.requiredDataDirectory()

@@ -4,7 +4,7 @@ import Composition
 import ControllerNode
 import Primitives
 
-/// What Prometheus is told of a controller; docs/operations/alerts.md lists it.
+/// A controller's Prometheus metrics, which docs/operations/alerts.md lists.
 struct ControllerMetrics {
     let status: ControllerStatus
     let isReady: Bool
@@ -54,7 +54,7 @@ struct ControllerMetrics {
         NodeText.metric("myelin_controller_\(name)_total", "counter", help, [("", "\(value)")])
     }
 
-    /// A gauge that only the active controller has series of, so that their sum over all is the cluster's number.
+    /// A gauge that only the active controller reports, so that the sum over all controllers is the cluster's value.
     private func cluster(_ name: String, _ help: String, _ series: (ClusterStatus) -> [NodeText.Series]) -> String {
         NodeText.metric("myelin_controller_\(name)", "gauge", help, status.cluster.map(series) ?? [])
     }

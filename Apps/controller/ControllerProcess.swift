@@ -12,7 +12,7 @@ struct ControllerProcess: Server {
     private let controller: ControllerServer
     private let endpoint: ControllerEndpoint
 
-    /// Returns when every listener answers. Whether there is a majority of the voters, `/readyz` tells.
+    /// Returns when every listener answers. `/readyz` reports whether a majority of the voters is up.
     static func start(
         settings: BrokerSettings, dataDirectory: String, on group: ShardLoopGroup, _ security: RPCServerSecurity,
         log: ProcessLog

@@ -7,7 +7,7 @@ import Foundation
 import Metadata
 import Primitives
 
-/// `myelin-controller format`: says whose a new folder is.
+/// `myelin-controller format`: assigns a new data folder to a controller and a cluster.
 struct Format: ParsableCommand {
     static let configuration = CommandConfiguration(
         abstract: "Gives a new data folder to a controller of a cluster.",
@@ -46,7 +46,7 @@ struct NewID: ParsableCommand {
         var generator = SystemRandomNumberGenerator()
         var entropy = Entropy(seed: generator.next())
         var id = ClusterID.random(using: &entropy)
-        // A command line would take it for a flag.
+        // An id that starts with a hyphen would be taken for a flag on a command line.
         while id.text.hasPrefix("-") { id = .random(using: &entropy) }
         print(id)
     }

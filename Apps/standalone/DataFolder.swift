@@ -2,7 +2,7 @@
 
 import Foundation
 
-/// The folder of the data, which is temporary when nobody named one.
+/// The data folder, which is temporary if the user did not name one.
 struct DataFolder {
     let path: String
     private let isTemporary: Bool

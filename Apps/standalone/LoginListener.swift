@@ -3,24 +3,25 @@
 import Composition
 import Settings
 
-/// Where applications of the portal log in, on a node that everybody else uses without a login.
+/// The SASL listener for the portal's applications, on a node that other clients use without logging in.
 enum LoginListener {
     private static let name = "LOGIN"
-    /// With one of these, clients are somebody already, and may have rules.
+    /// If any of these is set, clients may already have identities and access rules.
     private static let accessSettings = [
         "authorizer.class.name", "super.users", "ssl.client.auth", "myelin.rpc.tls", "myelin.admin.tls",
     ]
 
-    /// Adds the listener where none asks for a login, and access rules where they change nothing for clients without one.
+    /// Adds the listener if no existing one requires a login. Also turns on access rules, if that changes nothing for
+    /// anonymous clients.
     ///
-    /// - Parameter choosePort: Gets the host that the listener will be on.
+    /// - Parameter choosePort: Returns the port, given the host that the listener will be on.
     static func add(to configuration: inout Configuration, _ choosePort: (String) -> UInt16) throws {
         let settings = try configuration.settings()
         let listeners = settings[.listeners].addresses
         let protocols = listeners.map { settings[.listenerProtocols][$0.name] }
         guard let first = listeners.first, protocols.allSatisfy({ $0 == .plaintext || $0 == .ssl }) else { return }
         let advertised = settings[.advertisedListeners]?.addresses ?? []
-        // An only listener may be advertised by any name, and would not be the only one any more.
+        // A sole listener may be advertised under any name, and adding a second listener would break that.
         guard advertised.allSatisfy({ other in listeners.contains { $0.name == other.name } }) else { return }
 
         let port = choosePort(first.host)

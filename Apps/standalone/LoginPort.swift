@@ -5,20 +5,20 @@ import Foundation
 import Logging
 import Transport
 
-/// The port where applications log in. A node keeps it over restarts, because they have it in their settings.
+/// The port where applications log in. A node keeps it across restarts, because it is in their settings.
 struct LoginPort {
-    /// Below those that the kernel gives to outgoing connections.
+    /// These ports are below the kernel's range for outgoing connections.
     private static let range: Range<UInt16> = 10_000..<32_000
 
     let number: UInt16
-    /// What applications have; nil while there are none.
+    /// The port saved at an earlier start; nil if there is none.
     private let known: UInt16?
     private let path: String
 
     /// - Parameters:
-    ///   - asked: nil or 0: the one that the node had, else any free one.
-    ///   - host: Where the listener will be.
-    ///   - folder: Of all data. Nothing is written there yet.
+    ///   - asked: The port to use. With nil or 0, the node's previous port is used if it is free, or else any free one.
+    ///   - host: The host that the listener will be on.
+    ///   - folder: The data folder. Nothing is written there yet.
     init(_ asked: UInt16?, on host: String, in folder: String) {
         path = folder + "/portal/login.port"
         known = (try? String(contentsOfFile: path, encoding: .utf8)).flatMap { UInt16($0) }
@@ -32,7 +32,7 @@ struct LoginPort {
         }
     }
 
-    /// Notes it for the next start, once the folder is this node's.
+    /// Saves the port for the next start. Call it once the node owns the data folder.
     func save(_ log: ProcessLog) throws {
         guard known != number else { return }
         if let known {

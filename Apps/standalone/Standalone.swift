@@ -112,7 +112,7 @@ struct Standalone: AsyncParsableCommand {
             throw UsageError("--kafka-port and --set listeners are both given: name the port in listeners")
         }
         var configuration = try Configuration(flags: flags, file: options.config)
-        // A laptop's node is for the laptop: other machines are let in by saying so.
+        // Listen on loopback by default, so that other machines can connect only if the user asks for it.
         configuration.setDefault("listeners", "PLAINTEXT://127.0.0.1:\(kafkaPort ?? 9092)")
         return configuration
     }

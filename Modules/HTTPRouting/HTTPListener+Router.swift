@@ -6,22 +6,22 @@ public import Logging
 internal import NIOCore
 public import Transport
 
-/// What is known of a request beside what it says.
+/// What the connection tells about a request, and its logger.
 public struct HTTPRequestSource: RequestContextSource {
     public let logger: Logger
     /// Numeric address of the client.
     public let host: String
-    /// Of the client, when it showed one.
+    /// The client's certificate, if it presented one.
     public let certificate: PeerCertificate?
 }
 
 extension HTTPListener {
-    /// Serves what a router of Hummingbird answers, within the bounds of every listener here. Bodies are whole in memory.
+    /// Serves a Hummingbird router on an `HTTPListener`, within its limits. Bodies are buffered whole in memory.
     ///
     /// - Parameters:
-    ///   - refuse: Answers what goes beyond the limits.
-    ///   - logger: For the contexts of requests.
-    ///   - responder: What `Router.buildResponder` gives.
+    ///   - refuse: Makes the response for a request that exceeds a limit, is malformed or fails unexpectedly.
+    ///   - logger: The logger for request contexts.
+    ///   - responder: The result of `Router.buildResponder`.
     public static func bind<Responder: HTTPResponder>(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> Transport.HTTPResponse, logger: Logger,
@@ -47,7 +47,7 @@ extension HTTPListener {
         }
     }
 
-    /// An answer that only a fault of the program keeps from being given.
+    /// Returns the response from `body`. If that throws, which means a bug, logs the error and answers 500.
     private static func failure(
         _ logger: Logger, _ refuse: (Int, String) -> Transport.HTTPResponse,
         _ body: () async throws -> Transport.HTTPResponse
@@ -62,7 +62,7 @@ extension HTTPListener {
 }
 
 extension Request {
-    /// nil when the method is none.
+    /// Returns nil if the request's method is not valid.
     fileprivate init?(_ received: Transport.HTTPRequest) {
         guard let method = HTTPTypes.HTTPRequest.Method(received.method) else { return nil }
         var fields = HTTPFields()
@@ -94,7 +94,7 @@ extension Transport.HTTPResponse {
     }
 }
 
-/// Gathers the body of an answer. Only the task that writes it has it.
+/// Collects a response body. Only the task that writes the body touches it.
 private final class CollectedBody: ResponseBodyWriter, @unchecked Sendable {
     var buffer = ByteBuffer()
     func write(_ part: ByteBuffer) { buffer.writeImmutableBuffer(part) }

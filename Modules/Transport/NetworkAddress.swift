@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// One end of a connection, as far as it is known.
+/// A host and a port.
 public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
-    /// Numeric, without brackets.
+    /// A host name or numeric address, without brackets.
     public let host: String
     public let port: Int
 
@@ -11,7 +11,7 @@ public struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {
         self.port = port
     }
 
-    /// Whether only programs of the same machine get there.
+    /// Whether the address is reachable only from the same machine.
     public var isLoopback: Bool { host.hasPrefix("127.") || host == "::1" || host == "localhost" }
 
     public var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }

@@ -4,7 +4,7 @@ public import Primitives
 
 /// A value that a message field can hold.
 ///
-/// Only this module conforms types; messages and closed sets of names get there by `Message` and `MessageEnum`.
+/// Only this module conforms types directly. Messages and enums conform through `Message` and `MessageEnum`.
 public protocol FieldValue: Equatable, Sendable {
     static var wireType: WireType { get }
     /// What the type is called in the catalogue.
@@ -18,7 +18,7 @@ public protocol FieldValue: Equatable, Sendable {
 }
 
 extension FieldValue {
-    /// A delimited value of no bytes is zero; other zeros are compared.
+    /// Whether the value equals its type's zero.
     var isZero: Bool { self == Self.zero }
 }
 
@@ -159,10 +159,9 @@ extension ProducerEpoch: FieldValue {}
 extension Timestamp: FieldValue {}
 extension FeatureLevel: FieldValue {}
 
-/// A closed set of names, by number.
+/// An enum that is encoded as a number.
 ///
-/// Case 0 must be `unspecified`: it is what an absent field reads as, and also what a number reads as that only a newer
-/// peer knows.
+/// Case 0 must be `unspecified`. An absent field decodes to it, and so does a number that only a newer peer knows.
 public protocol MessageEnum: FieldValue, CaseIterable, RawRepresentable where RawValue == UInt32 {
     static var unspecified: Self { get }
 }

@@ -34,7 +34,7 @@ public protocol FieldVisitor {
         _ number: UInt32, _ name: StaticString, _ value: inout Value, since: FeatureLevel
     ) throws(DecodeError)
 
-    /// A field for which "not said" differs from zero.
+    /// An optional field, for which absent differs from zero.
     mutating func field<Value: FieldValue>(
         _ number: UInt32, _ name: StaticString, _ value: inout Value?, since: FeatureLevel
     ) throws(DecodeError)
@@ -62,7 +62,7 @@ extension FieldVisitor {
     ) throws(DecodeError) { try field(number, name, &values, since: .first) }
 }
 
-/// Counts what our processes understand; a connection speaks the smaller one of its two ends.
+/// The version of what our processes understand. A connection uses the lower level of its two ends.
 public struct FeatureLevel: Number {
     public let rawValue: Int32
     @inlinable public init(rawValue: Int32) { self.rawValue = rawValue }

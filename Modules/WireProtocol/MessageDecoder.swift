@@ -2,9 +2,10 @@
 
 public import Primitives
 
-/// Reads the fields of a message from bytes that nobody vouches for.
+/// Reads the fields of a message from untrusted bytes.
 ///
-/// Unknown numbers are skipped by their wire type. Numbers must ascend; a known one must have its declared wire type.
+/// Unknown field numbers are skipped by their wire type. Numbers must ascend, and a known field must have its declared
+/// wire type.
 public struct MessageDecoder: FieldVisitor {
     /// Messages inside messages deeper than this are refused; ours need 5.
     public static let depthMax = 16
@@ -64,7 +65,7 @@ public struct MessageDecoder: FieldVisitor {
         guard try find(number, .delimited) else { return }
         let list = try reader.readBytes(count: try readLength())
         var element = MessageDecoder(reader: ByteReader(list), depth: depth)
-        // Short lists pass whatever they are made of.
+        // Lists of up to 64 elements are always allowed.
         let countMax = max(64, list.count * Self.listMemoryFactorMax / max(1, MemoryLayout<Value>.stride))
         while !element.reader.isAtEnd {
             guard values.count < countMax else {

@@ -14,7 +14,7 @@ public struct MethodID: Hashable, Comparable, Sendable, CustomStringConvertible 
     }
 }
 
-/// Who sends items between the request that opens a call and the response that closes it.
+/// Which ends send items between the request that opens a call and the response that closes it.
 public enum CallShape: String, Sendable {
     case unary
     case serverStreaming

@@ -4,7 +4,7 @@ public import Primitives
 
 /// What went wrong, in a form that a program can switch on. Numbers below 100 end one call, from 100 on the connection.
 public enum RPCErrorCode: UInt32, MessageEnum {
-    /// Not said, or a code of a newer peer.
+    /// Not set, or a code that only a newer peer knows.
     case unspecified = 0
     /// The caller gave up.
     case cancelled = 1
@@ -20,7 +20,7 @@ public enum RPCErrorCode: UInt32, MessageEnum {
     case notFound = 6
     /// Something of that name exists.
     case alreadyExists = 7
-    /// Lawful, but not in this state: the group has members, the policy says no.
+    /// The request is valid but not allowed in the current state: the group has members, say, or a policy forbids it.
     case refused = 8
     /// The caller's identity may not do this.
     case unauthorized = 9
@@ -54,7 +54,7 @@ public enum RPCErrorCode: UInt32, MessageEnum {
     case creditExceeded = 108
     /// The peer belongs to another cluster.
     case wrongCluster = 109
-    /// The peer is not what the caller looked for.
+    /// The peer does not have the role that the caller asked for.
     case wrongRole = 110
     /// No hello in time.
     case handshakeTimeout = 111
@@ -62,11 +62,11 @@ public enum RPCErrorCode: UInt32, MessageEnum {
     case peerSilent = 112
     /// The connection ended while calls were open.
     case connectionLost = 113
-    /// Nobody listens at the address.
+    /// No process listens at the address.
     case connectionRefused = 114
     /// The address does not resolve or does not answer.
     case unreachable = 115
-    /// One end does not believe the other that it is who it says.
+    /// One end could not verify the other's identity.
     case untrusted = 116
 }
 
@@ -76,7 +76,7 @@ public struct RPCError: Message, Error {
     public var code = RPCErrorCode.unspecified
     /// One sentence for people: what was wrong, with its values.
     public var message = ""
-    /// What to do next; empty where nobody can know.
+    /// What to do next; empty if there is no advice.
     public var remedy = ""
     /// Kafka's name of the error (`UNKNOWN_TOPIC_OR_PARTITION`) where Kafka has one.
     public var reason = ""

@@ -39,7 +39,8 @@ struct CertificateAuthority {
         self.init(certificates: [certificate], key: key)
     }
 
-    /// The same authority for a longer time. Certificates that it signed stay good, because name and key are the same.
+    /// The same authority with a new validity period. Certificates that it signed stay valid, because its name and key
+    /// are unchanged.
     func renewed(days: Int, at now: Date) throws -> CertificateAuthority {
         try CertificateAuthority(certificate.subject, key, days, now)
     }
@@ -65,7 +66,7 @@ struct CertificateAuthority {
                     keyIdentifier: try certificate.extensions.subjectKeyIdentifier?.keyIdentifier)
                 if !names.isEmpty { SubjectAlternativeNames(names) }
             }, issuerPrivateKey: self.key)
-        // The other side has the uppermost certificate already, or trusts none of them.
+        // The self-signed root is left out: the peer either has it already or does not trust the chain.
         let chain = [own] + certificates.filter { $0.issuer != $0.subject }
         return try chain.pem + key.serializeAsPEM().pemString + "\n"
     }
@@ -78,7 +79,7 @@ extension [Certificate] {
 }
 
 extension Date {
-    /// A new certificate is good at once for nodes whose clocks are behind.
+    /// Five minutes earlier, so that a new certificate is valid at once on nodes whose clocks are behind.
     fileprivate var beforeSlowClocks: Date { addingTimeInterval(-300) }
 
     fileprivate func adding(days: Int) -> Date { addingTimeInterval(86_400 * Double(days)) }

@@ -4,9 +4,10 @@ import Foundation
 import SwiftASN1
 import X509
 
-/// A folder with an authority and the certificates that it issued: `ca.pem`, `ca.key`, `ca.crl`, and `NAME.pem` for each holder.
+/// A folder with an authority and the certificates that it issued: `ca.pem`, `ca.key`, `ca.crl`, and `NAME.pem` for
+/// each holder.
 struct CertificateFolder {
-    /// Name that no holder has.
+    /// The authority's name, which no holder may use.
     static let authorityName = "ca"
 
     let path: String
@@ -51,7 +52,7 @@ struct CertificateFolder {
         return StoredCertificate(name: name, path: path, certificate: certificate, state: state)
     }
 
-    /// Writes a new key and certificate, whatever was there.
+    /// Writes a new key and certificate, replacing any existing ones.
     func issue(to holder: CertificateHolder, days: Int, as name: String? = nil) throws {
         let authority = try authority()
         let now = Date()
@@ -86,7 +87,7 @@ struct CertificateFolder {
     /// Writes certificate, key and the list of revoked certificates.
     func save(_ authority: CertificateAuthority, at now: Date) throws {
         try WholeFile.write(authority.key.serializeAsPEM().pemString + "\n", to: keyPath)
-        // Everybody may read what everybody has to trust.
+        // Every client needs the authority's certificate, so it is world-readable.
         try WholeFile.write(authority.certificates.pem, to: certificatePath(Self.authorityName), mode: 0o644)
         try save(revocations(), signedBy: authority, at: now)
     }

@@ -7,7 +7,7 @@ import Transport
 import X509
 
 extension NodeName {
-    /// As certificates have it.
+    /// The name as the URI in a certificate.
     fileprivate var uri: String { "myelin://\(cluster)/\(role.rawValue)" }
 }
 
@@ -17,7 +17,7 @@ struct CertificateHolder: Equatable, Sendable {
     let name: String
     /// DNS names and numeric addresses that the holder is reached at.
     let hosts: [String]
-    /// nil: a client.
+    /// The node's cluster and role; nil for a client.
     let node: NodeName?
 
     /// Whether `name` can stand in a certificate and in the name of a file as it is, without any escapes.

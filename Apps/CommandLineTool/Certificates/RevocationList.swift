@@ -4,7 +4,7 @@ import Foundation
 import SwiftASN1
 import X509
 
-/// The certificates that an authority takes back before their time (RFC 5280, section 5).
+/// The certificates that an authority has revoked (RFC 5280, section 5).
 struct RevocationList {
     static let discriminator = "X509 CRL"
 
@@ -16,7 +16,7 @@ struct RevocationList {
     init(pem: String) throws {
         let list = try DER.parse(PEMDocument(pemString: pem).derBytes)
         guard let signed = list.children.first else { return }
-        // The entries are the sequence behind the times; without any there is none.
+        // The entries are the sequence that follows the times. It is absent if nothing is revoked.
         let behindTimes = signed.children.drop { !$0.isTime }.drop { $0.isTime }
         if let entries = behindTimes.first, entries.identifier == .sequence { self.entries = entries.children }
     }
@@ -36,7 +36,7 @@ struct RevocationList {
         entries.append(try DER.parse(serializer.serializedBytes))
     }
 
-    /// Good until the authority's own certificate ends: a list that ended would end every connection.
+    /// The signed list. It stays valid as long as the authority, because an expired list would fail every connection.
     func pem(signedBy authority: CertificateAuthority, at now: Date) throws -> String {
         var signed = DER.Serializer()
         try signed.appendConstructedNode(identifier: .sequence) { list in
@@ -64,7 +64,7 @@ struct RevocationList {
 
     private func extensions(_ authority: CertificateAuthority, _ now: Date) throws -> [Certificate.Extension] {
         let issuer = try authority.certificate.extensions.subjectKeyIdentifier?.keyIdentifier
-        // Each list has a greater number than the one before; the time is one without being kept.
+        // Each list needs a higher number than the one before. The time gives that without a stored counter.
         var number = DER.Serializer()
         try number.serialize(Int64(now.timeIntervalSince1970))
         return [

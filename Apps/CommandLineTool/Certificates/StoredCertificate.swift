@@ -28,7 +28,7 @@ struct StoredCertificate {
 /// Whether a certificate is good now, and for how long.
 enum CertificateState: Equatable {
     case good(days: Int)
-    /// A third of its time or 30 days are left, whichever is less.
+    /// Less than a third of its lifetime, and less than 30 days, is left.
     case endsSoon(days: Int)
     case ended
     case notYetGood
@@ -46,7 +46,7 @@ enum CertificateState: Equatable {
 
     var isWell: Bool { if case .good = self { true } else { false } }
 
-    /// Worth a new certificate.
+    /// Whether the certificate should be renewed.
     var isEnding: Bool {
         switch self {
         case .endsSoon, .ended: true

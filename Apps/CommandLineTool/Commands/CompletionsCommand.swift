@@ -30,7 +30,8 @@ struct CompletionsCommand: ParsableCommand, ToolCommand {
         if shell == .bash { try context.console.print(Self.wholeWords) }
     }
 
-    /// Bash takes words apart at colons and equals signs; the script above would take the port of an address for a command.
+    /// Bash splits words at colons and equals signs. Without this, the completion script would take the port of an
+    /// address for a command.
     private static let wholeWords = """
 
         _myelin_whole_words() {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Counts durations in buckets that grow with them: each is at most 1/32 wider than its lower end, so a percentile is at
-/// most 3.2 % too high, whatever its size.
+/// Counts durations in buckets whose width is at most 1/32 of their lower bound, so that a percentile of any size is at
+/// most 3.2 % too high.
 package struct LatencyHistogram: Sendable, Equatable {
-    /// Buckets of one power of two.
+    /// Each power of two is divided into 2^`stepBits` buckets.
     private static let stepBits = 5
     private static let stepCount = 1 << stepBits
 
@@ -17,7 +17,7 @@ package struct LatencyHistogram: Sendable, Equatable {
 
     package var mean: Int64 { count == 0 ? 0 : Int64(sum / Double(count)) }
 
-    /// - Parameter nanoseconds: What is negative counts as 0: clocks of two processes may disagree by a little.
+    /// - Parameter nanoseconds: A negative value counts as 0, because the clocks of two processes may differ slightly.
     package mutating func add(_ nanoseconds: Int64) {
         let value = max(nanoseconds, 0)
         let index = Self.index(of: value)

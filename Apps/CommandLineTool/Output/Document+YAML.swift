@@ -18,7 +18,7 @@ extension Document {
         }
     }
 
-    /// Text that would read as a number, a bool or nothing at all stands in quotes.
+    /// Quotes a string that YAML would otherwise read as a number, a bool or null.
     private static func style(of value: String) -> Node.Scalar.Style {
         Resolver.default.resolveTag(of: Node(value)) == .str && !value.isEmpty ? .any : .doubleQuoted
     }

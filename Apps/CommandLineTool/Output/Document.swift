@@ -60,7 +60,7 @@ extension Document {
         case .null: text += "null"
         case .bool(let value): text += value ? "true" : "false"
         case .integer(let value): text += String(value)
-        // JSON has no word for what is not finite.
+        // JSON cannot represent infinity or NaN.
         case .number(let value): text += value.isFinite ? value.description : "null"
         case .text(let value): Self.write(value, to: &text)
         case .list(let values):

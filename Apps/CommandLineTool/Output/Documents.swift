@@ -4,7 +4,7 @@ import Primitives
 import WireProtocol
 
 extension Document {
-    /// null where all is well.
+    /// The error as a document; null if there is none.
     static func error(_ error: RPCError?) -> Document {
         guard let error else { return .null }
         return [

@@ -2,7 +2,7 @@
 
 package import Foundation
 
-/// The world around one run of the tool, so that a test can be that world.
+/// The console, terminal and variables of one run of the tool, which a test can replace.
 package struct CommandEnvironment: Sendable {
     package var console: Console
     package var terminal: Terminal
@@ -37,12 +37,12 @@ package struct CommandEnvironment: Sendable {
         }
     }
 
-    /// Asks before something is destroyed.
+    /// Asks for confirmation before something is destroyed.
     ///
     /// - Parameters:
-    ///   - deed: What will be destroyed, exactly, in sentences.
+    ///   - deed: Sentences that say exactly what will be destroyed.
     ///   - question: Ends with a question mark.
-    /// - Throws: when the answer is no, and without asking where nobody can be asked.
+    /// - Throws: If the answer is no, or if the terminal is not interactive.
     func confirm(_ deed: [String], _ question: String, unless isAgreed: Bool) throws {
         guard !isAgreed else { return }
         guard terminal.isInteractive else {
@@ -50,7 +50,8 @@ package struct CommandEnvironment: Sendable {
                 "\(deed.joined(separator: " ")) Nobody can be asked here, so nothing was done",
                 advice: ["Add --yes to do it, or --dry-run to see what it would do."])
         }
-        // A table may stand before the sentence: its cells are printable already, and its titles may be bold.
+        // Only the last line is escaped. Earlier ones may be a table, which is escaped already and may have bold
+        // titles.
         console.note((deed.dropLast() + deed.suffix(1).map(\.printable)).joined(separator: "\n"))
         console.note("\(question.printable) [y/N] ", terminator: "")
         let answer = readLine()?.lowercased() ?? ""

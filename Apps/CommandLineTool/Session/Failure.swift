@@ -7,7 +7,7 @@ import WireProtocol
 /// How the tool ends; docs/operations/cli.md lists the numbers.
 package enum ExitStatus: Int32, Sendable {
     case success = 0
-    /// The operation failed, or what was checked is not well.
+    /// The operation failed, or a check found a problem.
     case failure = 1
     /// The command line is wrong; nothing was done.
     case usage = 2
@@ -36,8 +36,8 @@ package struct Failure: Error, Equatable {
     }
 
     /// - Parameters:
-    ///   - name: What the error is about.
-    ///   - subject: Stands before the message, unless that speaks of `name` itself.
+    ///   - name: The name of the thing that the error is about.
+    ///   - subject: Prefixed to the message, unless the message already contains `name`.
     init(_ error: RPCError, name: String, subject: String) {
         let message = error.message.contains(name) ? error.message : "\(subject): \(error.message)"
         self.init(message, advice: error.remedy.isEmpty ? [] : [error.remedy])
@@ -58,7 +58,7 @@ package struct Failure: Error, Equatable {
     }
 }
 
-/// The result is printed and complete, but says that something is not well.
+/// The result is printed and complete, but reports a problem.
 struct UnhealthyResult: Error {}
 
 /// The result is printed and complete, and there is something to do.

@@ -2,7 +2,7 @@
 
 import ArgumentParser
 
-/// Which node is asked. Good before and behind the command.
+/// Selects the node to connect to. Accepted before or after the command name.
 struct ConnectionOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
@@ -24,7 +24,7 @@ struct ConnectionOptions: ParsableArguments {
     }
 }
 
-/// As which user the tool asks, and which authorities it trusts. Good before and behind the command.
+/// The user to log in as, and the authorities to trust. Accepted before or after the command name.
 struct LoginOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
@@ -50,7 +50,7 @@ struct LoginOptions: ParsableArguments {
     var given: Login { Login(user: login, ca: ca, certificate: certificate) }
 }
 
-/// In which form results come. Good before and behind the command.
+/// The output format. Accepted before or after the command name.
 struct OutputOptions: ParsableArguments {
     @Option(name: [.customShort("o"), .long], help: "Form of the result: table for people, json or yaml for programs.")
     var output: OutputFormat = .table

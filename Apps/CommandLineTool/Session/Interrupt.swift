@@ -29,11 +29,11 @@ final class Interrupt: Sendable {
     }
 }
 
-/// What the user has to know when the second signal ends the process in the middle of something.
+/// An action to run if the second signal ends the process in the middle of an operation.
 final class LastWords: Sendable {
     private let words = Mutex<(@Sendable () -> Void)?>(nil)
 
-    /// - Parameter words: nil when there is nothing left to say.
+    /// - Parameter words: The action; nil clears it.
     func prepare(_ words: (@Sendable () -> Void)?) { self.words.withLock { $0 = words } }
 
     func say() {

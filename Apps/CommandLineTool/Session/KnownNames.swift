@@ -9,13 +9,13 @@ import Settings
 import Transport
 import WireProtocol
 
-/// Names that a shell offers while a command is typed.
+/// Names for shell completion.
 ///
-/// The parser asks for them in a closure that cannot wait for a node, so they are found before it begins.
+/// The parser asks for them in a synchronous closure, so they are fetched before parsing starts.
 struct KnownNames: Sendable {
     @TaskLocal static var current = KnownNames()
 
-    /// The shell stands still meanwhile.
+    /// A short time limit, because the shell blocks while it waits.
     private static let answerMilliseconds: Int64 = 1_000
 
     var topics: [String] = []
@@ -31,7 +31,7 @@ struct KnownNames: Sendable {
     /// Whether these are arguments that the scripts of `myelin completions` call the tool with.
     static func isAsked(by arguments: [String]) -> Bool { arguments.first == "---completion" }
 
-    /// - Parameter arguments: End with the words that were typed.
+    /// - Parameter arguments: The completion request, which ends with the words typed so far.
     static func find(for arguments: [String], in context: CommandEnvironment) async -> KnownNames {
         var names = KnownNames()
         names.profiles = (try? ProfileFile.load(from: context.profilePath))?.profiles.map(\.name) ?? []
@@ -59,7 +59,7 @@ struct KnownNames: Sendable {
         return names
     }
 
-    /// Those whose names only a portal knows.
+    /// The commands whose completions come from a portal.
     private static let portalCommands: Set = ["tenant", "app", "request", "export"]
 
     private mutating func addPortal(of arguments: [String], in context: CommandEnvironment) async throws {
@@ -72,7 +72,7 @@ struct KnownNames: Sendable {
         }
     }
 
-    /// The options among what was typed that say which node is asked, and by whom.
+    /// The connection and login options among the words typed so far.
     private static func connection(in arguments: [String]) throws -> ConnectionOptions {
         let words = arguments.flatMap { word in
             word.hasPrefix("--") ? word.split(separator: "=", maxSplits: 1).map { String($0) } : [word]

@@ -4,16 +4,16 @@ import ClusterSecurity
 import Foundation
 import Transport
 
-/// How the tool proves who it is, and whom it trusts. In profiles the fields stand beside the address.
+/// The tool's credentials and trusted authorities. In a profile, these fields sit next to the address.
 package struct Login: Codable, Equatable, Sendable {
-    /// In place of a file: those that the system trusts.
+    /// The value of `ca` that selects the system's authorities instead of a file.
     static let systemAuthorities = "system"
 
     package var user: String?
     package var password: String?
-    /// Its first line is the password.
+    /// A file whose first line is the password.
     package var passwordFile: String?
-    /// `SCRAM-SHA-512` unless said.
+    /// The SASL mechanism; the default is `SCRAM-SHA-512`.
     package var mechanism: String?
     /// PEM file of the authorities that sign the certificates of nodes, or `systemAuthorities`. Turns TLS on.
     package var ca: String?
@@ -40,7 +40,7 @@ package struct Login: Codable, Equatable, Sendable {
             mechanism: value("MECHANISM"), ca: value("CA"), certificate: value("CERTIFICATE"))
     }
 
-    /// This, with what it lacks taken from `other`. Passwords stay with their user.
+    /// This login with its missing fields taken from `other`. A password is never taken from a different user.
     package func completed(by other: Login) -> Login {
         var login = self
         (login.ca, login.certificate) = (ca ?? other.ca, certificate ?? other.certificate)
@@ -63,7 +63,7 @@ extension Login: CustomStringConvertible {
 }
 
 extension Login {
-    /// Reads the files, and asks for a password that nobody gave.
+    /// Reads the files, and prompts for the password if none was given.
     func credentials(in context: CommandEnvironment) throws -> RPCCredentials {
         var credentials = RPCCredentials(tls: try tls())
         guard let user else { return credentials }
@@ -85,10 +85,10 @@ extension Login {
         } catch { throw Failure("\(error)") }
     }
 
-    /// nil: the authorities of the system.
+    /// The file of trusted authorities; nil means the system's.
     private var trustPath: String? {
         if let ca { return ca == Self.systemAuthorities ? nil : ca }
-        // As certs writes them.
+        // `myelin certs` writes ca.pem next to the certificates.
         let beside = certificate.map { ($0 as NSString).deletingLastPathComponent }.map { $0.isEmpty ? "." : $0 }
         return beside.map { $0 + "/ca.pem" }.flatMap { FileManager.default.fileExists(atPath: $0) ? $0 : nil }
     }

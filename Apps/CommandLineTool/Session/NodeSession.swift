@@ -37,7 +37,7 @@ func asking(
     } catch let error as RPCError where error.code != .cancelled {
         throw address.explained(error).repeating(connection)
     } catch let error as ClientError {
-        // Who was interrupted learns no more than that.
+        // If the user interrupted the command, report that instead of the error that it caused.
         try Task.checkCancellation()
         throw Failure(error).repeating(connection)
     } catch let failure as Failure {
@@ -45,7 +45,7 @@ func asking(
     }
 }
 
-/// The nodes that may be asked, and why these.
+/// The addresses of the nodes to try, and where they came from.
 struct NodeAddress {
     enum Origin {
         case flag, environment, profile(String), builtIn
@@ -53,7 +53,7 @@ struct NodeAddress {
 
     static let builtIn = "127.0.0.1:\(NetworkAddress.rpcPortDefault)"
     static let wantedPort = "Name the RPC port of a broker, \(NetworkAddress.rpcPortDefault) unless configured."
-    /// How long a node may take to show that it is there, where another could be asked.
+    /// How long to wait for a node's answer before trying the next node.
     private static let answerMilliseconds: Int64 = 2_000
 
     /// Each `host`, `host:port` or `[v6]:port`, in the order in which they are tried.
@@ -61,7 +61,7 @@ struct NodeAddress {
     let origin: Origin
     let credentials: RPCCredentials
 
-    /// All of them, as on the command line.
+    /// The addresses as a comma-separated list.
     var text: String { nodes.joined(separator: ",") }
 
     /// The parts of `host:port,host:port`; there may be spaces between them.
@@ -69,12 +69,13 @@ struct NodeAddress {
         list.filter { !$0.isWhitespace }.split(separator: ",", omittingEmptySubsequences: false).map { String($0) }
     }
 
-    /// The first part of a list that is no address; nil where all are.
+    /// The first entry of `list` that is not a valid address; nil if all are valid.
     static func flaw(in list: String) -> String? { parts(of: list).first { NetworkAddress(parsing: $0) == nil } }
 }
 
 extension ConnectionOptions {
-    /// Flag before variable before current profile before what is built in. May ask for a password.
+    /// The nodes to connect to. A flag overrides a variable, which overrides the current profile, which overrides the
+    /// default. May prompt for a password.
     func address(in context: CommandEnvironment) throws -> NodeAddress {
         let login = loginOptions.given.completed(by: Login(environment: context.environment))
         func address(_ list: String, _ origin: NodeAddress.Origin, _ login: Login) throws -> NodeAddress {
@@ -93,7 +94,7 @@ extension ConnectionOptions {
                 "\(context.profilePath) holds a password, and others can read it",
                 advice: ["Keep it to yourself: chmod 600 \(context.profilePath)"])
         }
-        // What a profile says of a login is for its own cluster only.
+        // A profile's login applies only to the profile's own cluster.
         return try address(found.cluster, .profile(name), login.completed(by: found.login))
     }
 
@@ -105,7 +106,7 @@ extension ConnectionOptions {
 }
 
 extension NodeAddress {
-    /// A client of the first node that answers. Where there is but one, the command itself will tell whether it does.
+    /// A client of the first node that answers. A single node is not probed, because the command will find out anyway.
     func open(
         deadlineMilliseconds: Int64 = RPCClient.callMillisecondsDefault
     ) async throws(RPCError) -> AdminClient {
@@ -116,7 +117,7 @@ extension NodeAddress {
             await client.close()
             if error.code == .untrusted { distrust = error }
         }
-        // What a node has against this tool, or the other way round, says more than that others are down.
+        // An authentication failure with one node is more informative than other nodes being down.
         throw distrust ?? RPCError(.unreachable, "none of \(nodes.joined(separator: ", ")) answers")
     }
 
@@ -126,7 +127,7 @@ extension NodeAddress {
             address: node, hello: .tool, deadlineMilliseconds: deadlineMilliseconds, credentials: credentials)
     }
 
-    /// Why no broker answers; nil where one does, whatever it says.
+    /// The error if no broker answers `client`; nil if one answers, even with a refusal.
     private static func silence(of client: AdminClient) async -> RPCError? {
         do throws(RPCError) {
             _ = try await client.rpc.call(
@@ -138,7 +139,7 @@ extension NodeAddress {
         }
     }
 
-    /// What stands behind an error that ends the whole command.
+    /// Turns an error that ends the command into a failure that explains its likely cause.
     func explained(_ error: RPCError) -> Failure {
         if error.code.endsConnection, error.code != .wrongRole, let misunderstanding { return misunderstanding }
         return switch error.code {
@@ -153,7 +154,7 @@ extension NodeAddress {
                     "Something else may answer there; the RPC port of a broker is 9190 unless configured otherwise.",
                     "More: myelin doctor",
                 ])
-        // By an alert the node says what it has against this tool.
+        // A TLS alert means that the node rejected this tool, not the other way round.
         case .untrusted where error.message.contains(" alert "):
             Failure(
                 error.message,
@@ -171,7 +172,7 @@ extension NodeAddress {
         }
     }
 
-    /// The first node of the list that speaks something else than this tool did.
+    /// A failure for the first node whose port speaks a different protocol than this tool used.
     private var misunderstanding: Failure? {
         for node in nodes {
             switch NetworkAddress(parsing: node).map({ PortProbe(address: $0).run() }) {

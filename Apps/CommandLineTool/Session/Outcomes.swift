@@ -27,7 +27,7 @@ enum Subject {
 }
 
 extension NodeSession {
-    /// The error of one item with what leads on: the nearest name where the name is wrong.
+    /// The failure for one item's error. If the name was not found, it suggests the nearest one.
     func failure(_ error: RPCError, about subject: Subject) async -> Failure {
         guard error.code == .notFound else { return Failure(error, name: subject.name, subject: subject.text) }
         switch subject {
@@ -50,7 +50,7 @@ extension NodeSession {
             advice: [nearest.map { "Did you mean '\($0)'?" }, "What there is: \(list)"].compactMap(\.self))
     }
 
-    /// Tells who calls a partition `orders-0`, which is no topic, how to write it.
+    /// Rejects a partition written as `orders-0` if no topic has that name, and shows the right syntax.
     func checkNames(of selections: [TopicSelection]) async throws {
         let doubtful = selections.filter { $0.asPartition != nil }
         guard !doubtful.isEmpty else { return }
@@ -67,7 +67,7 @@ extension NodeSession {
         if let error = item.error { throw await failure(error, about: subject) }
     }
 
-    /// Shows what became of several items; those that failed are told on standard error, and make the command fail.
+    /// Shows the outcomes of several items. Failures go to standard error and make the command fail.
     func show<Outcome: AdminOutcome>(
         _ outcomes: [Outcome], _ report: some Report, as format: OutputFormat, in context: CommandEnvironment,
         subject: (Outcome) -> Subject

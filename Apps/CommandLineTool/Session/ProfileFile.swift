@@ -3,17 +3,17 @@
 import Foundation
 import Yams
 
-/// A cluster that somebody works with.
+/// The saved connection settings for one cluster.
 package struct Profile: Equatable, Sendable {
     package var name: String
-    /// `host`, `host:port` or `[v6]:port`; several stand between commas.
+    /// `host`, `host:port` or `[v6]:port`, or a comma-separated list of them.
     package var cluster: String
     package var login: Login
     /// Address of its portal, `http://host:port`.
     package var portal: String?
-    /// What the tool shows there.
+    /// The token for the portal.
     package var token: String?
-    /// PEM file of the authorities to trust there; nil: those of the system.
+    /// The PEM file of the authorities to trust for the portal; nil means the system's.
     package var portalCA: String?
 
     package init(name: String, cluster: String, login: Login = Login()) {
@@ -49,7 +49,7 @@ extension Profile: Codable {
 
 /// The tool's own settings: `~/.config/myelin/config.yaml`, or below `XDG_CONFIG_HOME`.
 package struct ProfileFile: Equatable, Sendable {
-    /// The profile that counts when nothing else is said.
+    /// The profile that is used by default.
     package var current: String?
     /// In the order they were added; names are unique.
     package var profiles: [Profile]
@@ -76,7 +76,7 @@ package struct ProfileFile: Equatable, Sendable {
         if current == name { current = nil }
     }
 
-    /// The error of a name that is in no profile.
+    /// The failure for an unknown profile name.
     func unknown(_ name: String) -> Failure {
         let names = profiles.map(\.name)
         let nearest = Nearest.name(to: name, among: names)
@@ -108,7 +108,7 @@ package struct ProfileFile: Equatable, Sendable {
         }
     }
 
-    /// Whether somebody but its owner can read the file.
+    /// Whether users other than the owner have any access to the file.
     static func isOpenToOthers(_ path: String) -> Bool {
         let mode = try? FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
         return (mode ?? 0) & 0o077 != 0

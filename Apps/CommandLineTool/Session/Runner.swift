@@ -11,7 +11,7 @@ package let toolVersion = "0.1.0"
 ///
 /// - Parameter arguments: Without the name of the executable.
 public func runTool(_ arguments: [String]) async -> Never {
-    // A reader that went away is an error of the write that notices it, not the end of the process.
+    // A closed pipe should fail the write instead of killing the process.
     signal(SIGPIPE, SIG_IGN)
     let context = CommandEnvironment.ofProcess()
     let interrupt = Interrupt()
@@ -25,7 +25,7 @@ public func runTool(_ arguments: [String]) async -> Never {
     exit(await work.value.rawValue)
 }
 
-/// Runs the tool once, in surroundings of the caller's.
+/// Runs the tool once, in the environment that the caller supplies.
 package func runTool(_ arguments: [String], in context: CommandEnvironment) async -> ExitStatus {
     let status: ExitStatus
     do {
@@ -46,7 +46,7 @@ private func perform(_ arguments: [String], in context: CommandEnvironment) asyn
     do {
         var command = try await parse(arguments, in: context)
         guard let tool = command as? any ToolCommand else {
-            // The parser helps with the commands that it knows of these, and says nothing of the others.
+            // The parser's `help` silently ignores unknown command names, so check them first.
             if Set(arguments).isDisjoint(with: ["-h", "--help"]) {
                 try CommandNames.check(Array(arguments.drop { $0 != "help" }.dropFirst()))
             }
@@ -54,7 +54,7 @@ private func perform(_ arguments: [String], in context: CommandEnvironment) asyn
         }
         try await tool.run(in: context)
     } catch let error where MyelinCommand.exitCode(for: error) == .success && !(error is any Quiet) {
-        // Help and version are results.
+        // Help and version text go to standard output, like any result.
         try context.console.print(
             MyelinCommand.fullMessage(for: error, columns: context.terminal.width ?? 100))
     }
@@ -117,15 +117,15 @@ enum UsageMessage {
         let parts = message.split(separator: "'")
         guard message.contains("nexpected argument"), parts.count > 1 else { return nil }
         let path = help.split(separator: " ").dropFirst().dropLast().map(String.init)
-        // A command that is the default of its group has the group's words for its own.
+        // If the command has no subcommands, it may be its group's default, so suggest one of the group's commands.
         let names = CommandNames.below(path)
         return Nearest.name(to: String(parts[1]), among: names.isEmpty ? CommandNames.below(path.dropLast()) : names)
     }
 }
 
-/// The names of commands, as they hang below each other.
+/// The tree of command names.
 enum CommandNames {
-    /// None below a command that does something itself.
+    /// The names of the subcommands at `path`; empty for a leaf command.
     static func below(_ path: [String]) -> [String] {
         var commands = MyelinCommand.configuration.subcommands
         for name in path {
@@ -134,7 +134,7 @@ enum CommandNames {
         return commands.compactMap { $0.configuration.commandName }
     }
 
-    /// - Throws: `Failure.usage` for a path that leads nowhere.
+    /// - Throws: `Failure.usage` if `path` names an unknown command.
     static func check(_ path: [String]) throws {
         for (index, name) in path.enumerated() where !name.hasPrefix("-") {
             let names = below(Array(path[..<index]))

@@ -2,10 +2,10 @@
 
 import ArgumentParser
 
-// Commands that the tool suggests go to the cluster that it was asked about, also when they are pasted.
+// Adds the connection options to suggested commands, so that a pasted suggestion goes to the same cluster.
 
 extension ConnectionOptions {
-    /// `text` with these options behind each `myelin` that begins a command. One that names a cluster itself stays.
+    /// `text` with these options inserted after each `myelin` that starts a command, unless it has `--cluster` already.
     func repeated(in text: String) -> String {
         guard let given, !text.contains("--cluster") else { return text }
         return MyelinCommand.configuration.subcommands.compactMap { $0.configuration.commandName }.reduce(text) {
@@ -13,7 +13,7 @@ extension ConnectionOptions {
         }
     }
 
-    /// As a shell takes them; nil where variables, the current profile or nobody said these things.
+    /// The options given on the command line, quoted for a shell; nil if there were none.
     private var given: String? {
         let login = loginOptions.given
         let options = [
@@ -26,7 +26,7 @@ extension ConnectionOptions {
 }
 
 extension Failure {
-    /// The same, with the options in the commands that it suggests.
+    /// The failure with the connection options added to the commands that it suggests.
     func repeating(_ connection: ConnectionOptions) -> Failure {
         Failure(
             connection.repeated(in: message), advice: advice.map { connection.repeated(in: $0) }, status: status)
@@ -34,7 +34,7 @@ extension Failure {
 }
 
 extension String {
-    /// The same as one word of a shell.
+    /// The string as one shell word, quoted if necessary.
     var quoted: String {
         let isPlain = allSatisfy { $0.isLetter || $0.isNumber || ".:,-_/=@".contains($0) }
         return isPlain ? self : "'" + replacing("'", with: "'\\''") + "'"

@@ -2,9 +2,9 @@
 
 import Foundation
 
-/// Writes a whole file or nothing.
+/// Writes files atomically.
 enum WholeFile {
-    /// - Parameter mode: Holds from the first byte on; by default nobody but the owner can ever read the file.
+    /// - Parameter mode: The permissions, which apply from the first byte. By default only the owner can read the file.
     static func write(_ text: String, to path: String, mode: mode_t = 0o600) throws {
         let temporary = "\(path).\(getpid())"
         do {

@@ -3,12 +3,12 @@
 import Foundation
 import Synchronization
 
-/// Nobody reads the output any more: `myelin … | head` got what it wanted.
+/// The reader of standard output has gone away, as in `myelin … | head`.
 package struct OutputClosed: Error {
     package init() {}
 }
 
-/// Standard output and standard error, in order, buffered where nobody watches.
+/// Standard output and standard error, kept in order. Standard output is buffered.
 package final class Console: Sendable {
     package enum Stream: Sendable { case output, error }
 
@@ -49,7 +49,7 @@ package final class Console: Sendable {
         if !rest.isEmpty { try sink(.output, rest) }
     }
 
-    /// Writes to standard error, at once, after all output before it. That nobody reads it is no reason to stop.
+    /// Flushes standard output, then writes to standard error at once. Write errors are ignored.
     package func note(_ text: String, terminator: String = "\n") {
         try? flush()
         try? sink(.error, Array((text + terminator).utf8))

@@ -2,8 +2,8 @@
 
 import Synchronization
 
-/// Tells on standard error how far long work has come: a bar that is drawn over on a terminal, a line every few seconds
-/// elsewhere, once a minute where nothing changes.
+/// Shows the progress of long work on standard error. A terminal gets a bar that is redrawn. Other output gets a line
+/// every few seconds, or once a minute if nothing changes.
 package final class Progress: Sendable {
     private struct State {
         var lastShown: ContinuousClock.Instant?

@@ -2,12 +2,12 @@
 
 import Foundation
 
-// Passwords come in by ways on which no list of processes and no shell's history sees them.
+// Reads passwords in ways that keep them out of process lists and shell history.
 
 extension CommandEnvironment {
-    /// Asks at the terminal, which does not show what is typed.
+    /// Prompts at the terminal with echo turned off.
     ///
-    /// - Returns: nil where nobody can be asked.
+    /// - Returns: nil if the terminal is not interactive.
     func askSecret(_ prompt: String) throws -> String? {
         guard terminal.isInteractive else { return nil }
         var shown = termios()
@@ -16,7 +16,7 @@ extension CommandEnvironment {
         hidden.c_lflag &= ~tcflag_t(ECHO)
         tcsetattr(STDIN_FILENO, TCSAFLUSH, &hidden)
         let restored = shown
-        // A second Ctrl-C ends the process here.
+        // Restore the terminal even if a second Ctrl-C ends the process during the prompt.
         lastWords.prepare {
             var shown = restored
             tcsetattr(STDIN_FILENO, TCSANOW, &shown)

@@ -15,7 +15,7 @@ package struct Column: Sendable {
     }
 }
 
-/// What stands in one place of a table.
+/// One cell of a table.
 package struct Cell: Sendable, ExpressibleByStringInterpolation {
     package let text: String
     package let style: TextStyle
@@ -31,7 +31,7 @@ package struct Cell: Sendable, ExpressibleByStringInterpolation {
 /// Rows under titles, aligned, in as many columns as the terminal has.
 package struct Table: Sendable {
     private static let gap = "  "
-    /// What a cut text keeps at least, `…` included.
+    /// The minimum width of truncated text, including the `…`.
     private static let cutWidthMin = 6
 
     package let columns: [Column]
@@ -100,7 +100,7 @@ package struct Table: Sendable {
     }
 }
 
-/// Names and values under each other: what there is one of.
+/// A list of names and values, for describing a single thing.
 package struct Facts: Sendable {
     package private(set) var rows: [(name: String, value: Cell)] = []
 

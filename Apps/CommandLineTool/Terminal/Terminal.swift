@@ -2,15 +2,15 @@
 
 import Foundation
 
-/// What is known about the place the tool prints to and is asked from.
+/// The properties of the tool's terminal, if it has one.
 package struct Terminal: Sendable {
-    /// Somebody can be asked.
+    /// Whether the tool can prompt the user.
     package var isInteractive: Bool
     /// Standard output is a terminal: tables are cut to its width.
     package var isOutputTerminal: Bool
     /// Standard error is a terminal: progress is a bar, not lines.
     package var isErrorTerminal: Bool
-    /// Columns; nil where nobody looks at columns: a file, a pipe.
+    /// The width in columns; nil for a file or a pipe.
     package var width: Int?
     package var usesColour: Bool
 
@@ -27,7 +27,7 @@ package struct Terminal: Sendable {
 
     /// The terminal of this process, if it has one.
     ///
-    /// Colours need a terminal that is not `dumb`, and nobody who set `NO_COLOR` to anything (no-color.org).
+    /// Colours are used only if the terminal is not `dumb` and `NO_COLOR` is unset or empty (no-color.org).
     static func ofProcess(environment: [String: String]) -> Terminal {
         let isOutputTerminal = isatty(STDOUT_FILENO) == 1
         let saysNo = environment["NO_COLOR"]?.isEmpty == false || environment["TERM"] == "dumb"

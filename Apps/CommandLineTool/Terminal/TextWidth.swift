@@ -56,7 +56,7 @@ package enum TextWidth {
 }
 
 extension String {
-    /// The same with control characters written as `\n`, `\t` or `\x1b`: nothing that comes from elsewhere may steer a
+    /// The string with control characters escaped as `\n`, `\t` or `\x1b`, so that untrusted text cannot control a
     /// terminal.
     package var printable: String {
         guard unicodeScalars.contains(where: \.isControl) else { return self }
@@ -73,7 +73,7 @@ extension String {
 }
 
 extension Unicode.Scalar {
-    /// C0, DEL, C1, and the marks that turn the direction of writing round.
+    /// Whether this is a C0 or C1 control, DEL, or a bidirectional formatting character.
     var isControl: Bool {
         switch value {
         case 0..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069: true

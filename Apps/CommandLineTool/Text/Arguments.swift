@@ -18,7 +18,7 @@ struct Assignment: ExpressibleByArgument, Sendable, Equatable {
 
 /// `0`, `0,3`, `2-5` or a mixture: which partitions.
 package struct PartitionSet: ExpressibleByArgument, Sendable, Equatable {
-    /// Most that one range may name: a slip of the keyboard must not fill the memory.
+    /// The most partitions in one range, so that a typo cannot exhaust the memory.
     private static let countMax = 1_000_000
 
     /// Ascending, each once.
@@ -79,7 +79,7 @@ struct DurationArgument: ExpressibleByArgument, Sendable {
     }
 }
 
-/// A length of time on the command line; a plain number is one of seconds.
+/// A length of time on the command line; a plain number means seconds.
 struct SecondsArgument: ExpressibleByArgument, Sendable {
     let milliseconds: Int64
 

@@ -9,7 +9,7 @@ package struct NamePattern: Sendable {
     package func matches(_ name: String) -> Bool {
         let name = Array(name)
         var (position, index) = (0, 0)
-        // Where to go on when the last star has to take one character more.
+        // Where to resume if the last star must match one more character.
         var retry: (star: Int, position: Int)?
         while position < name.count {
             if index < pattern.count, pattern[index] == "*" {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Finds what was probably meant.
+/// Finds the name that the user probably meant.
 package enum Nearest {
     /// The name with the fewest edits, when they are at most a third of its length; the first one of several.
     package static func name(to wanted: String, among names: [String]) -> String? {

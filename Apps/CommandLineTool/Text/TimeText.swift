@@ -92,7 +92,7 @@ package enum TimeText {
         return String(repeating: "0", count: max(count - text.count, 0)) + text
     }
 
-    /// Takes a text apart from the left.
+    /// Scans a string from left to right.
     private struct Scanner {
         private var rest: Substring.UTF8View
 

@@ -14,7 +14,7 @@ package enum Units {
         preconditionFailure("\(count) bytes exceed every unit")
     }
 
-    /// Thousands apart: `1,234,567`.
+    /// The number with thousands separators: `1,234,567`.
     package static func count(_ value: Int64) -> String {
         var digits = String(value.magnitude)
         var groups: [String] = []

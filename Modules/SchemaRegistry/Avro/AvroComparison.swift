@@ -2,9 +2,9 @@
 
 /// Finds what keeps one schema from reading all data of another, by the rules of Avro's own library.
 struct AvroComparison {
-    /// Of types within types, names followed.
+    /// The deepest nesting of types, counted through named types.
     private static let depthMax = 256
-    /// More reasons than that help nobody.
+    /// The most reasons reported; more would not help the user.
     static let reasonCountMax = 100
 
     private struct Pair: Hashable {
@@ -14,7 +14,7 @@ struct AvroComparison {
 
     private let reader: [AvroDefinition]
     private let writer: [AvroDefinition]
-    /// What was found for two types with names; nothing while they are being compared.
+    /// The result for each pair of named types. It is empty while the pair is being compared.
     private var found: [Pair: [Incompatibility]] = [:]
     private var depth = 0
     /// Two schemas of 25,000 fields take 50,000 steps; only contrived ones take the product of their sizes.
@@ -71,7 +71,7 @@ struct AvroComparison {
     }
 
     private mutating func compare(_ pair: Pair, at path: String) -> [Incompatibility] {
-        // The reasons are listed where the pair was met first; elsewhere one of them tells enough.
+        // All reasons are listed where the pair first occurs. Later occurrences repeat only the first one.
         if let known = found[pair] { return Array(known.prefix(1)) }
         found[pair] = []
         let reasons = Array(compare(reader[pair.reader], writer[pair.writer], at: path).prefix(Self.reasonCountMax))
@@ -142,7 +142,7 @@ struct AvroComparison {
 }
 
 extension AvroDefinition {
-    /// Whether a type of the data called `name` is this one. The namespace does not matter, unless an alias tells it.
+    /// Whether the writer's type `name` matches this one. Names match without their namespace, aliases only with it.
     fileprivate func isCalled(_ name: AvroName) -> Bool { self.name.simple == name.simple || aliases.contains(name) }
 }
 

@@ -4,9 +4,10 @@ internal import Primitives
 
 /// Reads one value in Avro's binary encoding.
 struct AvroDecoder {
-    /// Of values within values, which recursive types allow without end.
+    /// The deepest nesting of values, which recursive types would otherwise leave unbounded.
     static let depthMax = 512
-    /// Nulls and empty records take no byte, so that a few bytes could claim any number of them. Honest data has fewer.
+    /// The limit for values that take no bytes, such as nulls and empty records. Without it, a few bytes could claim
+    /// any number of them. Real data stays below it.
     static func byteFreeValueCountMax(of byteCount: Int) -> Int { 65_536 + 16 * byteCount }
 
     private let definitions: [AvroDefinition]
@@ -20,7 +21,7 @@ struct AvroDecoder {
         byteFreeValuesLeft = Self.byteFreeValueCountMax(of: bytes.count)
     }
 
-    /// The value that all bytes together are.
+    /// Decodes one value, which must use all of the bytes.
     mutating func decode(_ type: AvroType) throws(SchemaError) -> JSONValue {
         let value = try read(type)
         guard reader.isAtEnd else {
@@ -106,7 +107,7 @@ struct AvroDecoder {
         }
     }
 
-    /// A name that comes again has its last value, as in the maps of all languages.
+    /// If a key is repeated, its last value wins, as in the maps of client languages.
     private mutating func readEntries(_ type: AvroType) throws(SchemaError) -> [JSONMember] {
         var members: [JSONMember] = []
         var places: [MapKey: Int] = [:]
@@ -178,7 +179,7 @@ private struct MapKey: Name {
 }
 
 extension JSONValue {
-    /// JSON has no word for infinity and NaN; Avro's library writes them as texts.
+    /// JSON cannot represent infinity or NaN, so Avro's library writes them as strings.
     fileprivate static func number(_ value: some BinaryFloatingPoint & LosslessStringConvertible) -> JSONValue {
         if value.isNaN { return .string("NaN") }
         if value.isInfinite { return .string(value < 0 ? "-Infinity" : "Infinity") }

@@ -2,12 +2,12 @@
 
 /// Tells whether the defaults of fields are values of their types.
 struct AvroDefaultCheck {
-    /// A value of a union is compared with each of its types, again and again where unions are nested. A default that takes
-    /// more steps is refused.
+    /// The remaining budget. A value is compared with each type of a union, which multiplies when unions are nested. A
+    /// default that exceeds the budget is refused.
     private(set) var stepsLeft: Int
 
-    /// - Parameter open: places of definitions that were not read to their end. No default holds the record that it is a
-    ///   part of.
+    /// - Parameter open: The indexes of definitions that are still being read. A default cannot contain the record that
+    ///   it belongs to.
     mutating func fits(_ value: JSONValue, _ type: AvroType, among definitions: [AvroDefinition], open: Set<Int>)
         -> Bool
     {
@@ -27,7 +27,7 @@ struct AvroDefaultCheck {
                 stepsLeft -= members.count + fields.count
                 let values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
                 return fields.allSatisfy { field in
-                    // A default of the field's own was checked where the field was read.
+                    // The field's own default was checked when the field was read.
                     guard let value = values[field.name] else { return field.defaultValue != nil }
                     return fits(value, field.type, among: definitions, open: open)
                 }

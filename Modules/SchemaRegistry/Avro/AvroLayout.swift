@@ -2,9 +2,9 @@
 
 internal import Primitives
 
-/// How the values of a schema lie in bytes: what a broker needs to check records at the rate at which they come.
+/// The binary layout of a schema's values, which lets a broker validate records as fast as they arrive.
 ///
-/// Its parts are plain numbers, so that a walk through them counts no references and allocates nothing.
+/// Its parts are plain numbers, so walking them needs no reference counting and no allocation.
 struct AvroLayout: Sendable {
     private enum Part: Sendable {
         case boolean, int, long, string, bytes
@@ -18,7 +18,7 @@ struct AvroLayout: Sendable {
         case record(Range<Int>)
     }
 
-    /// Those of the schema's definitions, at the same places, then all others.
+    /// The parts for the schema's definitions, at the same indexes, followed by all others.
     private var parts: [Part]
     private var members: [Int] = []
     private var root = 0

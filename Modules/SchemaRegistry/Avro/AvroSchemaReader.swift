@@ -9,10 +9,10 @@ struct AvroSchemaReader {
     private let source: SchemaSource
     private let limits: SchemaLimits
     private var places: [AvroName: Int] = [:]
-    /// Definitions whose end was not read yet: their own fields may use them already.
+    /// Definitions that are still being read. Their own fields may already refer to them.
     private var open: Set<Int> = []
     private var unreadReferences: Set<String>
-    /// Of types within types, counted through the references that are read on the way.
+    /// The current nesting depth of types, counted through references.
     private var depth = 0
     /// The depth at which the text that is being read began.
     private var depthOfText = 0
@@ -119,7 +119,7 @@ struct AvroSchemaReader {
         let names = [AvroName(name, in: namespace), AvroName(name, in: "")]
         func known() -> Int? { places[names[0]] ?? places[names[1]] }
         if let place = known() { return .named(place) }
-        // References may refer to each other in any order, and need not be called as the type in them.
+        // References may refer to each other in any order, and their names need not match the types in them.
         for reference in names.map(\.rawValue) + unreadReferences.sorted() {
             try readReference(reference)
             if let place = known() { return .named(place) }
@@ -241,7 +241,7 @@ struct AvroSchemaReader {
         return names
     }
 
-    /// Words that Avro gives a meaning in every description of a type, even where it has none there.
+    /// Keys that Avro reserves in every type definition, even where they have no meaning.
     private static let typeWords: Set = [
         "type", "name", "namespace", "doc", "aliases", "fields", "items", "values", "symbols", "size",
     ]

@@ -3,9 +3,9 @@
 /// Writes a schema as JSON, its members in the order in which Avro's own library writes them.
 struct AvroSchemaWriter {
     private let definitions: [AvroDefinition]
-    /// Whether what has no meaning is ordered by name or left out.
+    /// Whether attributes without meaning to Avro are sorted by name or left out.
     private let isNormalized: Bool
-    /// Places of types that were written already, so that their names suffice.
+    /// The indexes of types that have been written, which later uses refer to by name.
     private var written: Set<Int>
 
     /// - Parameter knownCount: how many of the first definitions are known by name from the start.
@@ -78,7 +78,7 @@ struct AvroSchemaWriter {
         return .object(members + ordered(field.attributes))
     }
 
-    /// The default `0` of a double is `0.0`.
+    /// Normalizes a default value. For example, `0` becomes `0.0` for a double.
     private func normalized(_ value: JSONValue, of type: AvroType) -> JSONValue {
         switch (type.form, value) {
         case (.primitive(.float), .number(let text)), (.primitive(.double), .number(let text)):
@@ -96,7 +96,7 @@ struct AvroSchemaWriter {
         return sorted.filter { leading.contains($0.name) } + sorted.filter { !leading.contains($0.name) }
     }
 
-    /// Those that Avro's library knows; it writes their attributes first.
+    /// The logical types that Avro's library knows. It writes their attributes first.
     private static let logicalTypes: Set = [
         "big-decimal", "date", "decimal", "duration", "local-timestamp-micros", "local-timestamp-millis",
         "local-timestamp-nanos", "time-micros", "time-millis", "timestamp-micros", "timestamp-millis",

@@ -2,14 +2,14 @@
 
 internal import Primitives
 
-/// A type as one place of a schema uses it.
+/// One use of a type in a schema.
 struct AvroType: Equatable, Sendable {
     indirect enum Form: Equatable, Sendable {
         case primitive(AvroPrimitive)
         case array(AvroType)
         case map(AvroType)
         case union([AvroType])
-        /// A record, enum or fixed, by its place in the schema's definitions.
+        /// A record, enum or fixed, by its index in the schema's definitions.
         case named(Int)
 
         /// The name by which a union tells its types apart.

@@ -16,7 +16,7 @@ struct JSONNumber: Sendable {
         var exponent = 0
         var rest = Substring(text)
         if let mark = rest.lastIndex(where: { $0 == "e" || $0 == "E" }) {
-            // An exponent that no integer holds is as good as a very large one.
+            // An exponent too large for an integer is treated as a very large one.
             let written = rest[rest.index(after: mark)...]
             exponent = max(-1 << 40, min(1 << 40, Int(written) ?? (written.first == "-" ? .min : .max)))
             rest = rest[..<mark]
@@ -60,7 +60,7 @@ struct JSONNumber: Sendable {
     func isMultiple(of divisor: JSONNumber) -> Bool {
         precondition(divisor.isDivisor, "\(divisor.text) cannot divide")
         guard !digits.isEmpty else { return true }
-        // Neither number ends in a zero, so a divisor with a higher power of ten leaves a rest.
+        // Neither number ends in a zero, so a divisor with a higher power of ten leaves a remainder.
         guard exponent >= divisor.exponent else { return false }
         let modulus = divisor.digits.reduce(UInt128(0)) { $0 * 10 + UInt128($1) }
         var rest = digits.reduce(UInt128(0)) { ($0 * 10 + UInt128($1)) % modulus }
@@ -94,7 +94,7 @@ extension JSONNumber: Comparable {
 }
 
 extension JSONValue {
-    /// The same for all values that JSON Schema takes for equal: numbers by what they are worth, objects in any order.
+    /// A form that is the same for all values that JSON Schema treats as equal: numbers by value, objects in any order.
     var comparable: JSONValue {
         switch self {
         case .null, .boolean, .string: self

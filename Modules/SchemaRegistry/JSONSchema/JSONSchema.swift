@@ -2,12 +2,12 @@
 
 internal import Primitives
 
-/// A schema in the language JSON Schema, drafts 4 to 2020-12; a text that names none is read as draft 7.
+/// A JSON Schema of draft 4 to 2020-12. A text that names no draft is read as draft 7.
 ///
-/// As in Confluent's registry, `format` is a remark and no rule, and `$dynamicRef` leads where `$ref` would.
+/// As in Confluent's registry, `format` is an annotation and is not checked, and `$dynamicRef` resolves like `$ref`.
 public struct JSONSchema: Schema {
     let document: JSONValue
-    /// The first one is the whole.
+    /// All subschemas; the first is the root.
     let subschemas: [JSONSubschema]
     /// Whether a keyword asks which parts of a value other keywords have described.
     let usesUnevaluated: Bool
@@ -28,10 +28,10 @@ public struct JSONSchema: Schema {
     /// The text with the members of all objects in order.
     public var normalizedText: String { document.withSortedMembers.text }
 
-    /// Whether this schema takes all values that `writer` takes, by the rules of Confluent's registry.
+    /// Why this schema does not accept all values that `writer` accepts, by the rules of Confluent's registry.
     ///
-    /// They compare keyword by keyword. So a few changes are called incompatible that are harmless, and `if`, `contains` and
-    /// `propertyNames` may change freely.
+    /// Those rules compare keyword by keyword. So a few harmless changes count as incompatible, and `if`, `contains`
+    /// and `propertyNames` may change freely.
     public func incompatibilities(readingDataOf writer: JSONSchema) -> [Incompatibility] {
         var comparison = JSONSchemaComparison(writer: writer.subschemas, reader: subschemas)
         return comparison.run()

@@ -6,7 +6,7 @@ internal import Primitives
 enum ContentModel {
     case open
     case closed
-    /// They have this schema.
+    /// Unlisted properties or elements must match this schema.
     case covered(by: Int)
 
     var isOpen: Bool { if case .open = self { true } else { false } }

@@ -2,28 +2,28 @@
 
 internal import Primitives
 
-/// Finds why one JSON Schema does not take all that another one takes, keyword by keyword.
+/// Finds why one JSON Schema does not accept everything that another accepts, keyword by keyword.
 ///
-/// Each pair of schemas is compared once. Where references lead back to a pair that is being compared, it counts as compatible;
-/// if that turns out wrong, all is compared again with what is known by then.
+/// Each pair of schemas is compared once. If references lead back to a pair that is still being compared, it is assumed
+/// compatible. If that turns out wrong, the comparison starts again with what is known by then.
 struct JSONSchemaComparison {
-    /// Each branch of a union is compared with all branches of the other, so this suffices for some hundred records in each.
+    /// Each branch of a union is compared with all branches of the other, so this allows several hundred in each.
     private static let pairCountMax = 500_000
-    /// Pairs within pairs, so that the stack suffices.
+    /// The deepest nesting of comparisons, which protects the stack.
     private static let depthMax = 200
-    /// Of each pair: nobody reads more.
+    /// The most reasons reported for one pair.
     private static let reasonCountMax = 100
-    /// What is known of a pair that was only tried: a union's branches do not fit most of the other's.
+    /// The placeholder result of a failed trial. Most pairs of union branches do not fit, and need no explanation.
     private static let untold = [Incompatibility(kind: "", path: "", message: "")]
 
     struct Pair: Hashable {
         var writer: Int
         var reader: Int
-        /// Whether the two stand below a `not`, where the one that reads has to take less.
+        /// Whether the two schemas are inside a `not`, where the reader must accept less than the writer.
         var isReversed = false
     }
 
-    /// Schemas of the data, and schemas that shall take it; below a `not` they change places.
+    /// The writer's and the reader's subschemas. Inside a `not` they are swapped.
     private(set) var writers: [JSONSubschema]
     private(set) var readers: [JSONSubschema]
     private var isReversed = false
@@ -39,7 +39,7 @@ struct JSONSchemaComparison {
     private var underway: Set<Pair> = []
     /// A pair deeper than `depthMax`, which has to be compared before the others can go on.
     private var tooDeep: Pair?
-    /// What was taken for compatible before it was compared.
+    /// The pairs that were assumed compatible before their comparison finished.
     private var assumed: [Pair] = []
 
     init(writer: [JSONSubschema], reader: [JSONSubschema]) {
@@ -63,7 +63,7 @@ struct JSONSchemaComparison {
         }
     }
 
-    /// Compares `whole`. Where that leads too deep for the stack, it begins anew with the deep pair, then comes back.
+    /// Compares `whole`. If that nests too deep for the stack, it compares the deep pair first and then starts again.
     private mutating func compareAll(from whole: Pair) {
         var open = [whole]
         while let pair = open.last {
@@ -184,7 +184,7 @@ struct JSONSchemaComparison {
         } else if oldSchemas.count > newSchemas.count, old.combination != .allOf {
             found.append(reason("SUM_TYPE_NARROWED", at: reader, message: "There are fewer alternatives than before."))
         }
-        // Row by row of the shorter list: which ones of the longer list fit.
+        // For each schema of the shorter list, the schemas of the longer list that fit it.
         var fits: [[Int]] = []
         if oldSchemas.count <= newSchemas.count {
             fits = oldSchemas.map { old in newSchemas.indices.filter { isCompatible(old, newSchemas[$0]) } }
@@ -194,7 +194,7 @@ struct JSONSchemaComparison {
         if !Matching.exists(fits, count: max(oldSchemas.count, newSchemas.count)) {
             let message = "Not every alternative has one that takes the same values."
             found.append(reason("COMBINED_TYPE_SUBSCHEMAS_CHANGED", at: reader, message: message))
-            // Most often one alternative has changed in its place; then its own reasons tell more.
+            // Usually one alternative has changed in place, and then its own reasons are more helpful.
             if !isTrial, oldSchemas.count == newSchemas.count {
                 for (old, new) in zip(oldSchemas, newSchemas) { found += compare(old, new) }
             }
@@ -211,14 +211,14 @@ struct JSONSchemaComparison {
     }
 }
 
-/// Pairs all of one side with different ones of the other.
+/// A bipartite matching, which pairs every item of one side with a different item of the other.
 private struct Matching {
     let fits: [[Int]]
     var partners: [Int?]
     var visited: [Bool]
 
-    /// - Parameter fits: For each one, those of the `count` on the other side that it may have.
-    /// - Complexity: O(all fits × ones), by augmenting paths.
+    /// - Parameter fits: For each item, which of the `count` items on the other side it may be paired with.
+    /// - Complexity: O(all fits × items), by augmenting paths.
     static func exists(_ fits: [[Int]], count: Int) -> Bool {
         var matching = Matching(
             fits: fits, partners: Array(repeating: nil, count: count), visited: Array(repeating: false, count: count))
@@ -267,7 +267,7 @@ extension JSONSubschema.Shape {
         }
     }
 
-    /// What people call it.
+    /// The name used in messages.
     var name: String {
         switch self {
         case .anything: "any value"

@@ -5,9 +5,10 @@ internal import Primitives
 extension JSONSchemaReader {
     typealias Shape = JSONSubschema.Shape
 
-    /// What the keywords of one schema ask, grouped by the type of value that they speak of.
+    /// The constraints of one schema's keywords, grouped by the type of value that they apply to.
     ///
-    /// Arrays and objects come last, because `unevaluatedItems` and `unevaluatedProperties` speak of what all others left.
+    /// Arrays and objects come last, because `unevaluatedItems` and `unevaluatedProperties` apply to what all other
+    /// keywords left.
     mutating func readParts(of index: Int) throws(SchemaError) -> [Shape] {
         let draft = draft(of: index)
         var parts: [Shape] = []
@@ -15,7 +16,7 @@ extension JSONSchemaReader {
             guard let reference = try text(keyword, of: index) else { continue }
             parts.append(.reference(try target(of: reference, from: index)))
         }
-        // Up to draft 7, a reference is all that its schema says.
+        // Up to draft 7, keywords next to a reference are ignored.
         if !parts.isEmpty, draft < .draft2019 { return parts }
         if let values = try list("enum", of: index) { parts.append(.enumeration(Set(values.map(\.comparable)))) }
         if draft > .draft4, let value = value("const", of: index) { parts.append(.constant(value.comparable)) }
@@ -31,7 +32,8 @@ extension JSONSchemaReader {
         return parts + (try readTypes(of: index))
     }
 
-    /// The rules of the types that the schema names, of which one has to hold, then those of types that only its keywords mean.
+    /// The rules for the types that the schema names, one of which must hold, then those for types that its keywords
+    /// only imply.
     private mutating func readTypes(of index: Int) throws(SchemaError) -> [Shape] {
         let known: [PropertyName] = ["null", "boolean", "integer", "number", "string", "array", "object"]
         let schema = value(of: index)
@@ -86,7 +88,7 @@ extension JSONSchemaReader {
         rules.minimum = try number("minimum", of: index)
         rules.maximum = try number("maximum", of: index)
         if draft(of: index) == .draft4 {
-            // There the keyword says whether the other one's limit itself is left out.
+            // In draft 4, these keywords are flags that make `minimum` and `maximum` exclusive.
             if try flag("exclusiveMinimum", of: index) == true { rules.exclusiveMinimum = rules.minimum }
             if try flag("exclusiveMaximum", of: index) == true { rules.exclusiveMaximum = rules.maximum }
         } else {
@@ -113,7 +115,7 @@ extension JSONSchemaReader {
             } else {
                 rules.items = try schema("items", of: index)
             }
-            // Beside one schema for all elements there are no additional ones.
+            // `additionalItems` has no effect if `items` is one schema for all elements.
             if rules.items == nil { rules.additional = try schema("additionalItems", of: index) }
         }
         if draft > .draft4 { rules.contains = try schema("contains", of: index) }
@@ -152,7 +154,7 @@ extension JSONSchemaReader {
         return rules
     }
 
-    /// Reads what has to be there besides a property: names in an array, or a schema.
+    /// Reads the dependencies of properties: each is an array of required names, or a schema.
     private mutating func readDependencies(
         _ keyword: String, of index: Int, into rules: inout JSONSubschema.ObjectRules
     ) throws(SchemaError) {

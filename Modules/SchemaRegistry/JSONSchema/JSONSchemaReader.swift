@@ -2,9 +2,9 @@
 
 internal import Primitives
 
-/// Finds the schemas within JSON documents and what each of them asks.
+/// Finds the subschemas of JSON documents and reads their keywords.
 ///
-/// Schemas wait in a list until they are read, so neither a cycle of references nor a long chain of them can exhaust the stack.
+/// Subschemas are read from a work list, so neither a cycle nor a long chain of references can exhaust the stack.
 struct JSONSchemaReader {
     let document: JSONValue
     private(set) var subschemas: [JSONSubschema] = []
@@ -19,7 +19,7 @@ struct JSONSchemaReader {
     /// Places whose members or elements are in `places`.
     private var openPlaces: Set<Int> = []
     private var unread: [Int] = []
-    /// All that ever was in `unread`.
+    /// Every subschema that has ever been in `unread`.
     private var wanted: Set<Int> = []
     /// Where each URI leads: to a document, a schema with an `$id`, or an anchor.
     private var targets: [PropertyName: Int] = [:]
@@ -44,7 +44,7 @@ struct JSONSchemaReader {
         guard source.references.count <= limits.referenceCountMax else {
             throw SchemaError("The schema refers to more than \(limits.referenceCountMax) others.")
         }
-        // A type within a type is a member of a member: `properties`, then the name.
+        // One level of types takes two levels of JSON: `properties`, then the name.
         let depthMax = limits.depthMax * 2
         document = try JSONValue(parsing: source.text, depthMax: depthMax)
         try addDocument(document, name: nil)
@@ -82,7 +82,7 @@ struct JSONSchemaReader {
         }
     }
 
-    /// Lets each reference lead to a schema that is none itself.
+    /// Resolves chains of references, so that no reference points to another reference.
     private mutating func followReferences() throws(SchemaError) {
         for start in subschemas.indices {
             var chain: [Int] = []
@@ -129,7 +129,7 @@ struct JSONSchemaReader {
         return part
     }
 
-    /// What is at `step` within the place `index`; nil for nothing, and for texts and numbers, which are no schemas.
+    /// The child of `index` at `step`; nil if there is none, or if it is a string or number and so not a schema.
     mutating func child(_ step: String, of index: Int) throws(SchemaError) -> Int? {
         if openPlaces.insert(index).inserted {
             switch values[index] {
@@ -160,7 +160,7 @@ struct JSONSchemaReader {
         let value = values[index]
         var scope = scopes[scopeIndexes[index]]
         scope.draft = JSONSchemaDraft(of: value) ?? scope.draft
-        // Up to draft 7, nothing counts beside a reference.
+        // Up to draft 7, keywords next to a reference are ignored.
         if scope.draft < .draft2019, value["$ref"] != nil { return }
         if case .string(let id) = value[scope.draft < .draft6 ? "id" : "$id"] {
             guard id.utf8.count <= JSONSchemaURI.byteCountMax else { throw fault("The '$id' is too long.", at: index) }
@@ -221,7 +221,7 @@ struct JSONSchemaReader {
         let (document, fragment) = JSONSchemaURI.split(reference)
         let uri = document.isEmpty ? scope.uri : JSONSchemaURI.resolve(document, against: scope.uri)
         var roots = [targets[PropertyName(uri)], targets[PropertyName(document)]].compactMap(\.self)
-        // Within a schema that has an `$id`, many still mean the document around it.
+        // Inside a schema with an `$id`, many authors still mean the enclosing document, so try that too.
         if document.isEmpty { roots = [scope.root, documentRoot(of: index)] }
         for root in roots {
             if fragment.isEmpty || fragment.hasPrefix("/") {
@@ -233,7 +233,7 @@ struct JSONSchemaReader {
             enqueue(found)
             return found
         }
-        // The language's own schemas describe schemas, which are hardly ever data.
+        // Meta-schemas describe schemas, which are hardly ever data, so they accept anything here.
         if JSONSchemaDraft.isDescribed(by: uri) { return addPart(.anything, of: index) }
         throw fault("'\(reference)' leads neither into this schema nor to one of its references.", at: index)
     }

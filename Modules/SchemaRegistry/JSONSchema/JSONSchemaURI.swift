@@ -24,10 +24,10 @@ enum JSONSchemaDraft: Int, Comparable {
 
 /// As much of RFC 3986 as references between schemas need.
 enum JSONSchemaURI {
-    /// Each of a document's URIs may be resolved against a long one.
+    /// The longest `$id`. It is limited because each of a document's URIs may be resolved against it.
     static let byteCountMax = 500
 
-    /// The parts before and behind the `#`.
+    /// The parts before and after the `#`.
     static func split(_ reference: String) -> (document: String, fragment: String) {
         guard let mark = reference.firstIndex(of: "#") else { return (reference, "") }
         return (String(reference[..<mark]), String(reference[reference.index(after: mark)...]))
@@ -43,7 +43,7 @@ enum JSONSchemaURI {
         let isAbsolute = reference.utf8.prefix { $0 != UInt8(ascii: "/") }.contains(UInt8(ascii: ":"))
         guard !isAbsolute else { return reference }
         let baseSteps = parts(of: base)
-        // `http:`, nothing and the host come before the steps of a path.
+        // An absolute URI splits into `http:`, an empty part and the host before the steps of its path.
         let host = baseSteps.count >= 3 && baseSteps[0].last == ":" ? baseSteps.prefix(3) : []
         let isRooted = reference.hasPrefix("/")
         var steps = isRooted ? [] : baseSteps.dropFirst(host.count).dropLast()
@@ -57,7 +57,7 @@ enum JSONSchemaURI {
         return (host + steps).joined(separator: "/")
     }
 
-    /// By bytes, which is many times quicker than by characters.
+    /// Splits by bytes, which is many times faster than by characters.
     private static func parts(of uri: String) -> [Substring] {
         uri.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map { Substring($0) }
     }

@@ -4,12 +4,12 @@ internal import Primitives
 
 /// Checks a value against a schema.
 struct JSONSchemaValidation {
-    /// Steps that checking one value may take: a quarter of a second. Only schemas made for it, such as alternatives within
-    /// alternatives that all fail at their ends, take more.
+    /// The most steps for checking one value, about a quarter of a second. Only contrived schemas need more, such as
+    /// nested alternatives that all fail at their ends.
     static let stepCountMax = 5_000_000
-    /// Schemas within schemas, which references may nest deeper than the value.
+    /// The deepest nesting of schemas. References can make it deeper than the value itself.
     private static let depthMax = 500
-    /// More tell nobody more.
+    /// The most errors reported; more would not help the user.
     private static let errorCountMax = 100
 
     private let schemas: [JSONSubschema]
@@ -51,7 +51,7 @@ struct JSONSchemaValidation {
             steps = 0
             return false
         }
-        // The parts of one schema know what the others describe; schemas within it begin anew.
+        // The parts of one schema share what has been evaluated. A nested schema starts with an empty set.
         if schemas[index].isPart { return checkShape(value, index, &evaluated) }
         var own: Evaluated = []
         guard checkShape(value, index, &own) else { return false }
@@ -95,7 +95,7 @@ struct JSONSchemaValidation {
         var validCount = 0
         for branch in branches where isValid(value, branch, &evaluated) {
             validCount += 1
-            // Every branch that holds describes something; without that question, the first one decides.
+            // The first valid branch decides, unless `unevaluated…` keywords need the results of all branches.
             if combination == .anyOf, !usesUnevaluated { return true }
         }
         if validCount == 1 || validCount > 1 && combination == .anyOf { return true }
@@ -106,7 +106,7 @@ struct JSONSchemaValidation {
         return fail("The value fits none of: \(names.joined(separator: ", ")).")
     }
 
-    /// What people call a schema: the name of what it refers to, else its type.
+    /// A schema's name in messages: the name of what it refers to, or else its type.
     private func name(of schema: Int) -> String {
         guard case .reference(let target) = schemas[schema].shape else { return schemas[schema].shape.name }
         return schemas[target].step?.rawValue ?? schemas[target].shape.name
@@ -128,7 +128,7 @@ struct JSONSchemaValidation {
         return check(part, schema)
     }
 
-    /// Always false, so that a rule can end with it.
+    /// Records an error and returns false, so that a rule can end with it.
     mutating func fail(_ message: @autoclosure () -> String) -> Bool {
         if trialCount == 0, errors.count < Self.errorCountMax {
             errors.append(SchemaError(message(), at: path.pointer))

@@ -6,7 +6,7 @@ internal import Primitives
 ///
 /// Schemas name each other by their index in `JSONSchema.subschemas`, so they may form cycles.
 struct JSONSubschema: Sendable {
-    /// What is around it in the document; nil for a document.
+    /// The enclosing subschema; nil for a document's root.
     var parent: Int?
     /// The name or position that leads here from `parent`; nil for a part of the schema `parent`.
     var step: PropertyName?
@@ -88,9 +88,9 @@ struct JSONSubschema: Sendable {
         var unevaluated: Int?
         var names: Int?
         var required: Set<PropertyName> = []
-        /// What an object has to have besides a property.
+        /// For each property, the other properties that are required if it is present.
         var dependentNames: [PropertyName: Set<PropertyName>] = [:]
-        /// What an object has to be when it has a property.
+        /// For each property, the schema that the object must match if it is present.
         var dependentSchemas: [PropertyName: Int] = [:]
         var minProperties: Int?
         var maxProperties: Int?

@@ -2,11 +2,11 @@
 
 /// A regular expression of a JSON Schema (ECMA 262), matched in time linear in the text.
 ///
-/// All ways through the expression advance together, one character at a time, so `(a+)+$` is as quick as `a`. Back references and
-/// what only some languages know cannot be matched so: such a pattern takes every text.
+/// All paths through the expression advance together, one character at a time, so `(a+)+$` is as fast as `a`.
+/// Backreferences and language-specific syntax cannot be matched this way, so such a pattern accepts every text.
 struct TextPattern: Sendable {
     let text: String
-    /// The last one is the whole expression; the others are what it looks ahead or behind for, inner ones first.
+    /// The last program is the whole expression. The others are its lookaheads and lookbehinds, inner ones first.
     private var programs: [Program] = []
 
     /// One expression as steps that a matcher goes through.
@@ -30,9 +30,9 @@ struct TextPattern: Sendable {
 
     /// The classes on which the dialects of regular expressions disagree.
     struct Dialect: Sendable {
-        /// What `\s` takes.
+        /// The characters that `\s` matches.
         let space: CharacterClass
-        /// What `.` leaves out.
+        /// The characters that `.` does not match.
         let lineEnd: CharacterClass
 
         static let ecma = Dialect(space: .space, lineEnd: .lineEnd)
@@ -71,7 +71,7 @@ struct TextPattern: Sendable {
     }
 }
 
-/// Why a text is no pattern that can be matched.
+/// Why a pattern is invalid or cannot be matched.
 enum PatternFault: Error {
     case invalid(String)
     case unsupported

@@ -14,7 +14,7 @@ indirect enum PatternTree {
 
 /// Turns an expression's tree into the steps of a matcher.
 struct TextPatternCompiler {
-    /// Steps of one pattern, and parts of its tree that are looked at: `(a{99}){99}` has many of both.
+    /// The limit for a pattern's steps and visited tree nodes. `(a{99}){99}` has many of both.
     static let costMax = 20_000
 
     private(set) var programs: [TextPattern.Program] = []

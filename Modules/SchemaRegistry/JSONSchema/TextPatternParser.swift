@@ -2,7 +2,7 @@
 
 /// Reads a regular expression by the grammar of ECMA 262.
 struct TextPatternParser {
-    /// Groups within groups.
+    /// The deepest nesting of groups.
     private static let depthMax = 100
 
     private let text: [Unicode.Scalar]
@@ -112,7 +112,7 @@ struct TextPatternParser {
         return (least, most)
     }
 
-    /// A number too large to matter is as good as a million: no pattern may repeat that often.
+    /// Reads a count, capped at a million, which is more than any pattern may repeat.
     private mutating func readInteger() -> Int? {
         var value: Int?
         while let digit = next, ("0"..."9").contains(digit) {
@@ -195,7 +195,7 @@ struct TextPatternParser {
             let digits = text[position...].prefix { $0 != "}" }.count
             defer { position += 1 }
             return try readHexadecimal(digits)
-        // Letters and digits that have no meaning here have one elsewhere: back references, names, Java's anchors.
+        // Other dialects give these letters and digits a meaning: backreferences, names, Java's anchors.
         case "0"..."9", "A"..."Z", "a"..."z": throw .unsupported
         default: return character
         }

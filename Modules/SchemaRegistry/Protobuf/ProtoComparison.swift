@@ -73,9 +73,9 @@ struct ProtoComparison {
     private mutating func compareOneofs(
         _ readerMessage: ProtoTypes.Message, _ writerMessage: ProtoTypes.Message, at path: [String]
     ) {
-        /// Of each oneof of the reader: the writer's oneofs its fields come from, and how many came from outside.
+        /// For each of the reader's oneofs: the writer's oneofs that its fields come from, and how many were in none.
         var origins = readerMessage.oneofs.map { _ in (oneofs: Set<Int>(), outside: 0) }
-        /// The writer's oneofs of which a field is left.
+        /// The writer's oneofs that still have a field in the reader.
         var survivors: Set<Int> = []
         for field in readerMessage.fields {
             guard let before = writerMessage.field(field.number) else { continue }
@@ -184,7 +184,7 @@ extension ProtoTypes.Field {
 }
 
 extension ProtoTypes.Message {
-    /// The name without what is around.
+    /// The name without its package and enclosing messages.
     fileprivate var ownName: String {
         name.utf8.lastIndex(of: UInt8(ascii: ".")).map { String(name[name.index(after: $0)...]) } ?? name
     }

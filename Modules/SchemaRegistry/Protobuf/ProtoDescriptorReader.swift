@@ -35,7 +35,7 @@ struct ProtoDescriptorReader {
         }
         let members = ProtoTextFormat(types: types).members(of: record, as: ProtoDescriptor.file)
         let file = try ProtoDescriptorReader(members).file(members)
-        // Its text is what will be stored, so that has to be one.
+        // The printed text is what gets stored, so it must parse.
         return try ProtoParser.parse(ProtoPrinter.text(of: file), depthMax: depthMax)
     }
 
@@ -100,7 +100,7 @@ struct ProtoDescriptorReader {
         return message
     }
 
-    /// - Parameter bodies: The places of the messages beside the field, by name.
+    /// - Parameter bodies: The indexes of the messages declared next to the field, by name.
     private func field(
         _ members: [ProtoConstant.Member], bodies: [String: Int]
     ) throws(SchemaError) -> ProtoField {
@@ -181,7 +181,7 @@ struct ProtoDescriptorReader {
             + members.texts("reserved_name").map { ProtoRanges(names: [$0]) }
     }
 
-    /// Ranges of fields end before their `end`, those of enums with it.
+    /// The `end` of a field range is exclusive; that of an enum range is inclusive.
     private func range(_ members: [ProtoConstant.Member], isEndIncluded: Bool) -> ProtoRanges.Range {
         let first = members.number("start") ?? 0
         let end = members.number("end") ?? 0

@@ -73,7 +73,7 @@ struct ProtoDescriptorWriter {
         return members + options(message.options)
     }
 
-    /// The message that an entry of a map is on the wire.
+    /// The message that represents a map entry on the wire.
     private func entry(of field: ProtoField, in scope: String) -> [Member] {
         let key = ProtoField(label: .optional, type: field.keyType ?? "", name: "key", number: 1)
         let value = ProtoField(label: .optional, type: field.type, name: "value", number: 2)

@@ -3,7 +3,7 @@
 /// What depends on the syntax, and in editions on options named `features`.
 struct ProtoFeatures: Sendable {
     var presence = ProtoTypes.Presence.explicit
-    /// Whether repeated numbers share one length.
+    /// Whether repeated numbers use the packed encoding.
     var isPacked = true
     var isEnumClosed = false
     var mustBeUTF8 = true

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ProtoFile {
-    /// The same file in the one order and spelling that files of equal meaning share.
+    /// The file in a canonical order and spelling, so that equivalent files are equal.
     ///
-    /// Messages and enums keep their order, because serializers write the places of messages into each record.
+    /// Messages and enums keep their order, because serializers write message indexes into each record.
     func normalized(with types: ProtoTypes) -> ProtoFile {
         let normalizer = ProtoNormalizer(types: types)
         let scope = package ?? ""
@@ -22,7 +22,7 @@ extension ProtoFile {
 
 /// Puts the parts of a file in order and writes each type with its full name.
 struct ProtoNormalizer {
-    /// More options in one place than that stay as they are, because merging takes the square of their number.
+    /// Longer option lists are left as they are, because merging takes quadratic time.
     private static let optionCountMax = 1_000
 
     let types: ProtoTypes
@@ -149,7 +149,7 @@ struct ProtoNormalizer {
         return ("(\(name))", option.value.inside(parts), types.extensions[name])
     }
 
-    /// Adds what a later option says of the same field; nil for a field that is not known.
+    /// Merges a later option for the same field into `value`. `field` is nil if the field is unknown.
     private func merge(_ later: ProtoConstant, into value: inout ProtoConstant, of field: ProtoTypes.Field?) {
         guard let field, !field.isRepeated else { return value.append(later) }
         guard case .message(let index) = field.type, case .record(var members) = value, case .record(let more) = later
@@ -212,7 +212,7 @@ extension ProtoTypes {
 }
 
 extension Array {
-    /// In the order of the keys; elements with equal keys stay in theirs.
+    /// A stable sort by `key`.
     fileprivate func sortedKeepingEquals(by key: (Element) -> String) -> [Element] {
         let keyed = enumerated().map { (key: key($1), place: $0, element: $1) }
         return keyed.sorted { ($0.key, $0.place) < ($1.key, $1.place) }.map(\.element)
@@ -220,7 +220,7 @@ extension Array {
 }
 
 extension ProtoConstant {
-    /// The value in a record for each name, the last one innermost.
+    /// The value wrapped in one record per name, the last name innermost.
     func inside(_ names: [Substring]) -> ProtoConstant {
         names.reversed().reduce(self) { .record([Member(name: String($1), value: $0)]) }
     }

@@ -33,13 +33,13 @@ struct ProtoMessage: Hashable, Sendable {
     var options: [ProtoOption] = []
     var reserved: [ProtoRanges] = []
     var extensionRanges: [ProtoRanges] = []
-    /// Those outside of a oneof.
+    /// The fields that are not in a oneof.
     var fields: [ProtoField] = []
     var oneofs: [ProtoOneof] = []
     var messages: [ProtoMessage] = []
     var enums: [ProtoEnum] = []
     var extensions: [ProtoExtension] = []
-    /// Whether the statement of a field says it: the body of a group, the entry of a map.
+    /// Whether a field's declaration implies this message, as for a group's body or a map's entry.
     var isPartOfField = false
 }
 
@@ -47,17 +47,17 @@ struct ProtoField: Hashable, Sendable {
     enum Label: String, Sendable { case optional, required, repeated }
 
     var label: Label?
-    /// The type of a map's keys; nil for all that is no map.
+    /// The key type of a map; nil for other fields.
     var keyType: String?
     /// The type as written; of a map, the type of its values.
     var type: String
     var name: String
     var number: Int32
     var options: [ProtoOption] = []
-    /// Of a group: the place of its body among the messages beside the field.
+    /// For a group, the index of its body among the messages declared next to the field.
     var body: Int?
 
-    /// Confluent's registry holds a default and a name for JSON apart from other options, and writes them last.
+    /// Sets the options with `default` and `json_name` last, which is where Confluent's registry writes them.
     mutating func setOptions(_ options: [ProtoOption]) {
         let last = ["default", "json_name"]
         self.options =
@@ -151,7 +151,7 @@ indirect enum ProtoConstant: Hashable, Sendable {
     /// Makes one list of both.
     mutating func append(_ later: ProtoConstant) {
         var joined = elements
-        // Leaves the elements to `joined` alone, so that they are not copied.
+        // Drop this reference, so that `joined` owns the elements and appending does not copy them.
         self = .list([])
         joined += later.elements
         self = .list(joined)

@@ -213,7 +213,7 @@ struct ProtoJSONReader {
         return record
     }
 
-    /// The place of the field of `google.protobuf.Value` that holds such a value.
+    /// The index of the field of `google.protobuf.Value` that holds such a value.
     private static func place(ofValue value: JSONValue) -> Int {
         switch value {
         case .null: 0

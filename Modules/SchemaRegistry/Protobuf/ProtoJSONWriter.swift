@@ -5,7 +5,7 @@ internal import Primitives
 /// Shows messages as JSON, by protobuf's mapping.
 struct ProtoJSONWriter {
     let types: ProtoTypes
-    /// Messages around the one that is written. The reader bounds them, but not those within an `Any`.
+    /// The current nesting depth. The reader limits it too, but not inside an `Any`.
     private var depth = 0
 
     init(types: ProtoTypes) { self.types = types }
@@ -172,7 +172,7 @@ extension ProtoRecord {
 }
 
 extension ProtoTypes {
-    /// The message that the URL of an `Any` names behind its last slash.
+    /// The message named after the last slash of an `Any`'s type URL.
     func message(url: String) -> Int? {
         let name = url.utf8.lastIndex(of: UInt8(ascii: "/")).map { String(url[url.index(after: $0)...]) } ?? url
         guard case .message(let index)? = references[name] else { return nil }
@@ -181,6 +181,6 @@ extension ProtoTypes {
 }
 
 extension SchemaError {
-    /// The same error seen from one message further out.
+    /// The error with `name` prefixed to its path.
     func inside(_ name: String) -> SchemaError { SchemaError(message, at: path.isEmpty ? name : "\(name).\(path)") }
 }

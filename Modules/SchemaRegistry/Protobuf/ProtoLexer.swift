@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Cuts the text of a `.proto` file into words, in time linear in its length.
+/// Splits the text of a `.proto` file into tokens, in linear time.
 struct ProtoLexer {
     enum Token: Equatable {
         case word(String)
@@ -14,9 +14,9 @@ struct ProtoLexer {
 
     private let bytes: [UInt8]
     private var position = 0
-    /// The word that is next.
+    /// The current token.
     private(set) var token = Token.end
-    /// Where that word starts, from 1.
+    /// The line where the current token starts, from 1.
     private(set) var line = 1
 
     init(_ text: String) throws(SchemaError) {
@@ -24,7 +24,7 @@ struct ProtoLexer {
         try advance()
     }
 
-    /// Goes on to the next word.
+    /// Moves to the next token.
     mutating func advance() throws(SchemaError) {
         try skipSpace()
         guard let byte = next else {
@@ -96,7 +96,7 @@ struct ProtoLexer {
         throw SchemaError("The comment that starts here has no end.", at: "line \(start)")
     }
 
-    /// A number with all that sticks to it, so that `1x` is refused as a whole.
+    /// Reads a number with any letters attached to it, so that `1x` is refused as a whole.
     private mutating func readNumber() throws(SchemaError) -> String {
         let start = position
         while let byte = next, Self.isLetter(byte) || Self.isDigit(byte) || byte == UInt8(ascii: ".") {

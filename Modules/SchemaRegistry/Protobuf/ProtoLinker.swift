@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Finds the files that a schema imports, and what each name in them means.
+/// Finds the files that a schema imports, and resolves the names in them.
 ///
-/// It refuses what has no meaning. Rules that only protobuf's compiler has are not checked, because Confluent's registry
-/// takes such schemas too: numbers in use that are reserved, for example, or an enum of proto3 that does not begin with 0.
+/// It refuses what cannot be resolved. It skips rules that only protobuf's compiler enforces, because Confluent's
+/// registry accepts such schemas too: for example, use of a reserved number, or a proto3 enum that does not start with
+/// 0.
 struct ProtoLinker {
     /// Field numbers have 29 bits on the wire.
     static let fieldNumberMax: Int32 = 1 << 29 - 1
 
-    /// What the things in a file or message have in common.
+    /// The context shared by the declarations of a file or message.
     private struct Surroundings {
         /// Full name of the package or message.
         var name: String
@@ -20,7 +21,7 @@ struct ProtoLinker {
     private var types = ProtoTypes()
     private var messages: [(message: ProtoMessage, index: Int, inside: Surroundings)] = []
     private var extensions: [(fields: ProtoExtension, around: Surroundings)] = []
-    /// Imports whose text nobody gave.
+    /// Imports whose text was not supplied.
     private var missing: [String] = []
 
     /// - Parameter references: The texts of files by the names under which they are imported.
@@ -48,7 +49,7 @@ struct ProtoLinker {
         }
         linker.types.ownMessages = try linker.declare(file)
         linker.types.package = file.package ?? ""
-        // A file that only passes on another one stands for it.
+        // A file that only re-exports another one uses that file's messages as its own.
         if file.messages.isEmpty, file.enums.isEmpty, file.imports.count == 1, file.imports[0].modifier == "public" {
             linker.types.ownMessages = imported[file.imports[0].path] ?? []
         }
@@ -251,7 +252,7 @@ struct ProtoLinker {
         }
     }
 
-    /// Adds the message that an entry of a map is on the wire.
+    /// Adds the message that represents a map entry on the wire.
     private mutating func declareEntry(
         keyType: String, value: ProtoTypes.Field, at place: String, in around: Surroundings
     ) throws(SchemaError) -> Int {
@@ -303,7 +304,7 @@ extension ProtoTypes.Message {
     /// Adds fields and keeps all in the order of their numbers.
     fileprivate mutating func add(_ added: [ProtoTypes.Field]) throws(SchemaError) {
         fields = (fields + added).sorted { $0.number < $1.number }
-        // Key and value are written even when they are what an absent field means.
+        // Key and value are written even if they have their default values.
         if isMapEntry { for place in fields.indices { fields[place].presence = .explicit } }
         for (field, next) in zip(fields, fields.dropFirst()) where field.number == next.number {
             throw SchemaError("'\(field.name)' has the number \(next.number) as well.", at: "\(name).\(next.name)")
@@ -315,7 +316,7 @@ extension ProtoTypes.Message {
                 throw SchemaError("The message has two fields of that name.", at: "\(name).\(field.name)")
             }
         }
-        // The name in the text wins over the same one in JSON.
+        // If a field's name equals another field's JSON name, the field name wins.
         for (place, field) in fields.enumerated() where places[field.jsonName] == nil { places[field.jsonName] = place }
     }
 }

@@ -2,7 +2,7 @@
 
 /// Names of fields and types.
 enum ProtoName {
-    /// Bytes of a name with its packages and messages; keeps the time to resolve names in bounds.
+    /// The longest full name in bytes, which bounds the time to resolve names.
     static let byteCountMax = 512
 
     /// Without underscores, and with a capital where one was.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension ProtoParser {
-    /// Options in brackets behind a field, a value or a range, if there are any.
+    /// Reads the bracketed options after a field, a value or a range, if there are any.
     mutating func readInlineOptions() throws(SchemaError) -> [ProtoOption] {
         var options: [ProtoOption] = []
         guard try take("[") else { return options }
@@ -52,7 +52,7 @@ extension ProtoParser {
         }
     }
 
-    /// The members of a message in protobuf's text format. What is there several times becomes a list.
+    /// Reads the members of a message in protobuf's text format. A repeated member becomes a list.
     private mutating func readMembers(
         until close: Unicode.Scalar, depth: Int
     ) throws(SchemaError) -> [ProtoConstant.Member] {

@@ -216,7 +216,7 @@ struct ProtoParser {
         while try !take("}") {
             if try take(";") { continue }
             let name = try readWord("a value's name")
-            // A value may have one of these names.
+            // `option` and `reserved` can also be the names of values.
             if lexer.token != .symbol("=") {
                 switch name {
                 case "option":
@@ -303,7 +303,7 @@ struct ProtoParser {
         guard try take(symbol) else { throw unexpected("'\(symbol)'") }
     }
 
-    /// Demands the semicolon behind `statement`.
+    /// Consumes the semicolon that must follow `statement`.
     private mutating func endStatement<Statement>(_ statement: Statement) throws(SchemaError) -> Statement {
         try expect(";")
         return statement
@@ -341,7 +341,7 @@ struct ProtoParser {
         return value
     }
 
-    /// One or more strings that make one.
+    /// Reads one or more adjacent string literals as one string.
     mutating func readBytes() throws(SchemaError) -> [UInt8] {
         var bytes: [UInt8] = []
         guard case .string = lexer.token else { throw unexpected("a string") }

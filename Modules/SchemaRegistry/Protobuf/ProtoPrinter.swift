@@ -3,7 +3,7 @@
 /// Writes a file in the layout of Confluent's registry, so that a schema keeps its text when it moves between the two.
 struct ProtoPrinter {
     private(set) var text = ""
-    /// Of the messages around; the file itself has none, and its statements start at the margin.
+    /// The nesting depth of messages. It starts at -1, so that top-level statements are not indented.
     private var depth = -1
     private let isEdition: Bool
 
@@ -71,7 +71,7 @@ struct ProtoPrinter {
         }
     }
 
-    /// - Parameter groups: The messages among which the body of a group is.
+    /// - Parameter groups: The messages that contain the bodies of groups.
     private mutating func write(_ field: ProtoField, groups: [ProtoMessage]) {
         let label = field.label.map { "\($0.rawValue) " } ?? ""
         if let body = field.body { return write(groups[body], after: "\(label)group", before: " = \(field.number)") }
@@ -106,7 +106,7 @@ struct ProtoPrinter {
             guard let last = range.last else { return "\(range.first)" }
             return "\(range.first) to \(last < ProtoLinker.fieldNumberMax ? "\(last)" : "max")"
         }
-        // Editions have no quotes there.
+        // Editions write reserved names without quotes.
         let names = ranges.names.map { name in
             isEdition && (try? ProtoLexer(name))?.token == .word(name) ? name : Self.quoted(Array(name.utf8))
         }

@@ -2,18 +2,18 @@
 
 internal import Primitives
 
-/// Reads messages from bytes that nobody vouches for; fields that the type does not have are skipped.
+/// Reads messages from untrusted bytes. Unknown fields are skipped.
 struct ProtoReader {
     /// Messages within messages; the limit of protobuf's own libraries.
     static let depthMax = 100
 
     let types: ProtoTypes
-    /// Whether the values are wanted; else the bytes are looked at only.
+    /// Whether to keep the values, or only check the bytes.
     private var keepsValues = true
 
     init(types: ProtoTypes) { self.types = types }
 
-    /// Demands that `bytes` are one message.
+    /// Throws unless `bytes` are one valid message.
     func check(_ bytes: SharedBytes, as message: Int) throws(SchemaError) {
         var reader = self
         reader.keepsValues = types.hasRequired
@@ -32,7 +32,7 @@ struct ProtoReader {
         return record
     }
 
-    /// Only a whole message can tell what it lacks, because the wire may bring it in parts.
+    /// Checks required fields on the complete message, because a message may arrive in several parts.
     private func checkRequired(_ record: ProtoRecord, as message: ProtoTypes.Message) throws(SchemaError) {
         try message.checkRequired(record)
         for number in record.values.keys.sorted() {
@@ -47,7 +47,7 @@ struct ProtoReader {
         }
     }
 
-    /// - Parameter group: The field whose end ends the message; nil when the last byte does.
+    /// - Parameter group: The field whose end-group tag ends the message; nil if the message runs to the last byte.
     private func read(
         _ reader: inout ByteReader, as message: ProtoTypes.Message, group: Int32?, into record: inout ProtoRecord,
         depth: Int
@@ -72,7 +72,7 @@ struct ProtoReader {
         return (number, wireType)
     }
 
-    /// - Returns: False, with nothing read, when the field is not written this way.
+    /// - Returns: False, with nothing read, if the wire type does not match the field.
     private func read(
         _ reader: inout ByteReader, _ wireType: ProtoWireType, of field: ProtoTypes.Field,
         into record: inout ProtoRecord,
@@ -99,7 +99,7 @@ struct ProtoReader {
         return true
     }
 
-    /// The next bytes with their length in front, at their places in the whole.
+    /// A reader for the next length-prefixed value, whose positions stay relative to the whole input.
     private func readCounted(_ reader: inout ByteReader) throws(DecodeError) -> ByteReader {
         let count = try reader.readUnsignedVarint64()
         let start = reader.position

@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// The values of one message by the numbers of its fields. What they mean, its type says.
+/// The values of one message by field number. The message's type gives them their meaning.
 struct ProtoRecord: Sendable {
     enum Value: Sendable {
         /// A whole number in 64 bits with its sign, a bool, or the bits of a float or double.
@@ -42,7 +42,7 @@ struct ProtoRecord: Sendable {
         }
     }
 
-    /// Takes out the message in a field that is not repeated, so that what comes later is added to it.
+    /// Removes and returns the message in a singular field, so that a later occurrence can be merged into it.
     mutating func takeRecord(of field: ProtoTypes.Field) -> ProtoRecord {
         guard !field.isRepeated, case .record(let record)? = values.removeValue(forKey: field.number)?.first else {
             return ProtoRecord()

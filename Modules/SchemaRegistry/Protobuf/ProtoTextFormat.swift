@@ -29,7 +29,7 @@ struct ProtoTextFormat {
         }
     }
 
-    /// Sets the fields of a message. What its type does not have is left out: options of the users' own.
+    /// Sets the fields of a message. Members that its type lacks, such as custom options, are left out.
     func add(_ members: [ProtoConstant.Member], to record: inout ProtoRecord, as message: Int) {
         for member in members {
             guard let place = types.messages[message].places[member.name] else { continue }

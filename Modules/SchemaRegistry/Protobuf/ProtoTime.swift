@@ -49,7 +49,7 @@ enum ProtoTime {
         return timestamps.contains(seconds) ? (seconds, nanoseconds) : nil
     }
 
-    /// Reads seconds with an `s` behind.
+    /// Reads a number of seconds followed by `s`.
     static func duration(_ text: String) -> (seconds: Int64, nanoseconds: Int64)? {
         guard text.utf8.last == UInt8(ascii: "s") else { return nil }
         let isNegative = text.hasPrefix("-")

@@ -2,7 +2,7 @@
 
 /// The messages and enums of a schema and of all that it imports, with their names resolved.
 struct ProtoTypes: Sendable {
-    /// A place in `messages` or `enums`.
+    /// An index into `messages` or `enums`.
     enum Reference: Sendable {
         case message(Int)
         case enumeration(Int)
@@ -23,14 +23,14 @@ struct ProtoTypes: Sendable {
 
     struct Field: Sendable {
         var name: String
-        /// In JSON; an extension has its full name in brackets there.
+        /// The name in JSON. For an extension, it is the full name in brackets.
         var jsonName: String
         var number: Int32
         /// As written.
         var label: ProtoField.Label?
         var type: FieldType
         var presence: Presence
-        /// The place of its oneof in the message.
+        /// The index of its oneof in the message.
         var oneof: Int?
         var features: ProtoFeatures
 
@@ -39,17 +39,17 @@ struct ProtoTypes: Sendable {
     }
 
     struct Message: Sendable {
-        /// With package and messages around it.
+        /// The full name, with the package and enclosing messages.
         var name: String
         var package: String
-        /// By their numbers.
+        /// Sorted by number.
         var fields: [Field] = []
-        /// The places of `fields` by their names, in the text and in JSON.
+        /// The indexes of `fields` by name and by JSON name.
         var places: [String: Int] = [:]
-        /// The numbers of fields without which there is no message.
+        /// The numbers of the required fields.
         var required: [Int32] = []
         var oneofs: [String] = []
-        /// Those inside, in the order of the text.
+        /// The nested messages, in source order.
         var messages: [Int] = []
         /// Whether its `key` and `value` are an entry of a map.
         var isMapEntry = false
@@ -78,9 +78,9 @@ struct ProtoTypes: Sendable {
         var name: String
         var package: String
         var numbers: [String: Int32] = [:]
-        /// Of several names for a number, the first.
+        /// The first name of each number.
         var names: [Int32: String] = [:]
-        /// What an absent field has.
+        /// The value of an absent field.
         var defaultNumber: Int32 = 0
         /// Whether a number without a name counts as an unknown field.
         var isClosed = false
@@ -96,9 +96,9 @@ struct ProtoTypes: Sendable {
     var fieldOptions: [String: [ProtoOption]] = [:]
     /// Whether any message has a required field.
     var hasRequired = false
-    /// Of the schema's own file.
+    /// The package of the schema's own file.
     var package = ""
-    /// Of the schema's own file, in the order of its text.
+    /// The messages of the schema's own file, in source order.
     var ownMessages: [Int] = []
 
     func isMap(_ field: Field) -> Bool {

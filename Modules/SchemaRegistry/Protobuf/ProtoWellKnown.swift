@@ -8,7 +8,7 @@ enum ProtoWellKnown: Sendable {
     /// `Int32Value` and its like.
     case wrapper
 
-    /// nil for any other message, and for one that has the name and not the fields.
+    /// Returns nil for any other message, including one with a well-known name but different fields.
     init?(_ message: ProtoTypes.Message, in types: ProtoTypes) {
         guard message.name.hasPrefix("google.protobuf.") else { return nil }
         let scalars = message.fields.map {

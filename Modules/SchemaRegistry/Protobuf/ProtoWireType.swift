@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How the bytes of a value say their length.
+/// The wire type, which tells a reader where a value ends.
 enum ProtoWireType: UInt64 {
     case varint = 0
     case fixed64 = 1
@@ -25,6 +25,6 @@ extension ProtoTypes.Field {
         }
     }
 
-    /// Whether its values may share one length.
+    /// Whether the field can use the packed encoding.
     var canBePacked: Bool { isRepeated && wireType != .counted && wireType != .groupStart }
 }

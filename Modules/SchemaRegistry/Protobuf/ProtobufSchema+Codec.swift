@@ -3,9 +3,9 @@
 internal import Primitives
 
 extension ProtobufSchema {
-    /// Reads which message a payload has, from what serializers write between the schema's id and the message.
+    /// Reads the message indexes that serializers write between the schema id and the message.
     ///
-    /// - Returns: The places for `decode(_:message:)`, and how many bytes they take.
+    /// - Returns: The indexes for `decode(_:message:)`, and how many bytes they take.
     public static func messageIndexes(
         in payload: some Collection<UInt8>
     ) throws(SchemaError) -> (indexes: [Int], byteCount: Int) {
@@ -14,19 +14,20 @@ extension ProtobufSchema {
             let count = try reader.checkCount(Int(try reader.readVarint32()), elementByteCountMin: 1)
             var indexes: [Int] = []
             for _ in 0..<count { indexes.append(Int(try reader.readVarint32())) }
-            // Nothing stands for the first message, by far the commonest.
+            // An empty list means the first message, which is by far the most common case.
             return (indexes.isEmpty ? [0] : indexes, reader.position)
         } catch {
             throw SchemaError("The payload does not begin with the places of a message: \(error).")
         }
     }
 
-    /// More than messages nested as deep as a schema allows need.
+    /// Enough bytes for the indexes of the most deeply nested message that a schema allows.
     private static var indexesByteCountMax: Int { 512 }
 
-    /// Demands that `bytes` are one message.
+    /// Throws unless `bytes` are one valid message.
     ///
-    /// - Parameter indexes: Which message: its place in the file, then in the message around it, as serializers write them.
+    /// - Parameter indexes: The message's path as serializers write it: an index in the file, then one per nesting
+    ///   level.
     public func check(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(SchemaError) {
         try ProtoReader(types: types).check(SharedBytes(Array(bytes)), as: try message(indexes))
     }

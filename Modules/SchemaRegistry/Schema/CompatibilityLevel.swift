@@ -34,9 +34,9 @@ public enum CompatibilityLevel: String, CaseIterable, Sendable {
         }
     }
 
-    /// Why `schema` may not follow `versions`, the living ones from the oldest to the latest; empty when it may.
+    /// Why `schema` may not follow `versions`, the live versions from oldest to latest; empty if it may.
     ///
-    /// The reasons are those of the latest version that objects.
+    /// The reasons come from the latest version that is incompatible.
     public func incompatibilities<Format: Schema>(of schema: Format, after versions: [Format]) -> [Incompatibility] {
         for version in isTransitive ? versions.reversed() : versions.suffix(1) {
             var found: [Incompatibility] = []

@@ -24,10 +24,10 @@ public struct SchemaReference: Hashable, Sendable {
 /// A schema's text with the texts that it refers to.
 public struct SchemaSource: Hashable, Sendable {
     public var text: String
-    /// By the name under which the text refers to each; what these refer to in turn is there as well.
+    /// The referenced texts by the name used to refer to each, including indirect references.
     public var references: [String: String]
-    /// Whether it is about to be registered. A stored schema may break rules that registries once did not check, such as
-    /// that an Avro default fits its field.
+    /// Whether the schema is about to be registered. A stored schema may break rules that older registries did not
+    /// check, such as that an Avro default fits its field.
     public var isNew: Bool
 
     public init(_ text: String, references: [String: String] = [:], isNew: Bool = true) {
@@ -42,10 +42,10 @@ public struct SchemaSource: Hashable, Sendable {
 ///
 /// Reading takes time linear in the text; comparing two schemas is bounded by the product of their sizes.
 public protocol Schema: Sendable {
-    /// - Throws: when the text is no valid schema or exceeds `limits`.
+    /// - Throws: If the text is not a valid schema or exceeds `limits`.
     init(_ source: SchemaSource, limits: SchemaLimits) throws(SchemaError)
 
-    /// Equal for schemas that the registry takes for the same one.
+    /// A text that is equal for all schemas that the registry treats as the same.
     var canonicalText: String { get }
 
     /// The text that `normalize=true` stores.
@@ -71,7 +71,7 @@ public struct Incompatibility: Hashable, Sendable {
     }
 }
 
-/// Why a text is no schema that the registry takes.
+/// Why a text is not a valid schema.
 public struct SchemaError: Error, Hashable, Sendable, CustomStringConvertible {
     /// Where, for example `/fields/3/type` or `line 4`; empty for the whole.
     public var path: String
@@ -85,7 +85,7 @@ public struct SchemaError: Error, Hashable, Sendable, CustomStringConvertible {
 
     public var description: String { path.isEmpty ? message : "\(path): \(message)" }
 
-    /// The result of `part`; an error tells that it happened in the part `step` of the whole.
+    /// Evaluates `part`, and prefixes the path of any error with `step`.
     static func within<Result>(
         _ step: @autoclosure () -> String, _ part: @autoclosure () throws(SchemaError) -> Result
     ) throws(SchemaError) -> Result {
@@ -99,11 +99,11 @@ public struct SchemaError: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// Bounds of a schema.
 public struct SchemaLimits: Hashable, Sendable {
-    /// Of the text with everything that it refers to.
+    /// The size limit for the text together with everything that it refers to.
     public var byteCountMax = 1 << 20
-    /// Of types within types.
+    /// The deepest nesting of types.
     public var depthMax = 64
-    /// Of texts that one schema refers to, directly or not.
+    /// The most texts that one schema may refer to, directly or indirectly.
     public var referenceCountMax = 1_000
     public init() {}
 }

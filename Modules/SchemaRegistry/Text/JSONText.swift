@@ -2,7 +2,7 @@
 
 internal import Primitives
 
-/// Reads a JSON document from bytes that nobody vouches for, in time linear in their count.
+/// Parses a JSON document from untrusted bytes, in linear time.
 struct JSONText {
     private let bytes: [UInt8]
     private let depthMax: Int
@@ -13,7 +13,7 @@ struct JSONText {
         self.depthMax = depthMax
     }
 
-    /// The document, which has to be all that there is.
+    /// Reads the document, which must fill the whole input.
     mutating func readDocument() throws(SchemaError) -> JSONValue {
         guard String(validating: bytes, as: UTF8.self) != nil else {
             throw SchemaError("The document is not valid UTF-8.")
@@ -76,7 +76,7 @@ struct JSONText {
         return elements
     }
 
-    /// Steps behind the bracket that opens an array or object.
+    /// Consumes the bracket that opens an array or object.
     private mutating func enter(_ depth: Int) throws(SchemaError) {
         guard depth <= depthMax else {
             throw fault("Arrays and objects are nested deeper than \(depthMax) levels.", at: position)

@@ -23,7 +23,7 @@ extension JSONValue: ExpressibleByDictionaryLiteral {
 
     package init(_ members: some Sequence<(String, JSONValue)>) { self = .object(members.map { JSONMember($0, $1) }) }
 
-    /// With the members of `other` after its own; nothing is there twice.
+    /// The object with the members of `other` appended. The two must have no name in common.
     package func adding(_ other: JSONValue) -> JSONValue {
         guard case .object(let members) = self, case .object(let more) = other else { return self }
         return .object(members + more)

@@ -2,7 +2,8 @@
 
 /// A JSON document as it was written: members in order, numbers as text.
 ///
-/// Texts are compared byte by byte, where `String` takes canonically equal Unicode texts for equal. So `1` and `1.0` differ.
+/// Text is compared byte by byte, unlike `String`, which treats canonically equivalent Unicode as equal. Numbers are
+/// compared as text too, so `1` and `1.0` differ.
 public enum JSONValue: Sendable {
     case null
     case boolean(Bool)
@@ -10,11 +11,11 @@ public enum JSONValue: Sendable {
     case number(String)
     case string(String)
     case array([JSONValue])
-    /// Members with names that differ from each other.
+    /// An object, whose member names are unique.
     case object([JSONMember])
 
-    /// - Throws: with line and column, when `text` is not one JSON document (RFC 8259), names a member twice or nests arrays
-    ///   and objects deeper than `depthMax`.
+    /// - Throws: With line and column, if `text` is not one JSON document (RFC 8259), names a member twice, or nests
+    ///   arrays and objects deeper than `depthMax`.
     public init(parsing text: String, depthMax: Int = 64) throws(SchemaError) {
         try self.init(parsing: text.utf8, depthMax: depthMax)
     }
@@ -24,7 +25,7 @@ public enum JSONValue: Sendable {
         self = try text.readDocument()
     }
 
-    /// The value of an object's member; nil where there is none, and in all that is no object.
+    /// The value of an object's member; nil if there is no such member or this is not an object.
     ///
     /// - Complexity: O(members).
     public subscript(name: String) -> JSONValue? {
@@ -54,7 +55,7 @@ public enum JSONValue: Sendable {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// The text as far as an error message can hold it.
+    /// The text, shortened to fit in an error message.
     var excerpt: String {
         let text = text
         return text.utf8.count <= 100 ? text : "\(text.prefix(100))…"

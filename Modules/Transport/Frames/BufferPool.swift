@@ -2,9 +2,10 @@
 
 internal import NIOCore
 
-/// A few buffers that the connections of one loop take turns with, so that an idle connection holds none.
+/// A few buffers shared by the connections of one loop, so that an idle connection holds none.
 ///
-/// A buffer may come back while frames still share its memory; it is lent again only once nobody else refers to it.
+/// A buffer may be returned while frames still share its memory. It is reused only once the pool holds the last
+/// reference.
 struct BufferPool {
     private let byteCount: Int
     private let countMax: Int
@@ -25,7 +26,7 @@ struct BufferPool {
         return ByteBufferAllocator().buffer(capacity: byteCount)
     }
 
-    /// Keeps `buffer` for the next taker, unless there are enough or its size is not what takers expect.
+    /// Keeps `buffer` for reuse unless it is too small or too large. A full pool drops a buffer to make room.
     mutating func give(_ buffer: consuming ByteBuffer) {
         guard buffer.capacity >= byteCount, buffer.capacity <= 4 * byteCount else { return }
         if buffers.count == countMax { buffers.removeFirst() }

@@ -3,7 +3,7 @@
 internal import Primitives
 import Synchronization
 
-/// Counts the open connections of a listener, in all and by the peer's address, and says who may come in.
+/// Counts a listener's open connections, in total and by peer address, and decides whether to admit a new one.
 final class ConnectionLedger: Sendable {
     enum Admission {
         case admitted
@@ -15,7 +15,7 @@ final class ConnectionLedger: Sendable {
     fileprivate struct State {
         var openCount = 0
         var openCountByAddress: [String: Int] = [:]
-        /// When each address may connect again; those whose time has come are forgotten.
+        /// The earliest time at which each address may connect again.
         var nextByAddress: [String: Int64] = [:]
         /// When the next connection of the listener may begin.
         var next: Int64 = 0
@@ -30,9 +30,9 @@ final class ConnectionLedger: Sendable {
 
     var openCount: Int { state.withLock { $0.openCount } }
 
-    /// Counts a connection from `host` in, unless there are enough.
+    /// Counts a new connection from `host`, unless that would exceed a limit.
     ///
-    /// - Parameter now: nil: however often it comes.
+    /// - Parameter now: The current time; nil skips the connection rate check.
     func admit(_ host: String, at now: Instant? = nil) -> Admission {
         state.withLock { state in
             guard state.openCount < limits.connectionCountMax else { return .tooMany }
@@ -51,7 +51,7 @@ final class ConnectionLedger: Sendable {
         state.withLock { $0.start(limits.connectionRateMax, at: now.nanoseconds) - now.nanoseconds }
     }
 
-    /// Sets what addresses may connect from now on.
+    /// Replaces the connection rate limits of addresses.
     func limit(_ rates: AddressRates) {
         state.withLock { state in
             guard state.rates != rates else { return }
@@ -60,7 +60,7 @@ final class ConnectionLedger: Sendable {
         }
     }
 
-    /// Counts an admitted connection out.
+    /// Records that an admitted connection has closed.
     func leave(_ host: String) {
         state.withLock { state in
             guard let openCount = state.openCountByAddress[host] else {
@@ -74,11 +74,11 @@ final class ConnectionLedger: Sendable {
 
 extension ConnectionLedger.State {
     private static let second: Int64 = 1_000_000_000
-    /// Addresses whose last connections are remembered; beyond that, those that may connect again are forgotten, and when
-    /// there are none, a further address is not limited.
+    /// The most addresses whose connection rate is tracked. When the table is full, expired entries are dropped; if
+    /// none has expired, a new address is not limited.
     private static let addressCountMax = 65_536
 
-    /// Whether an address keeps within its rate; a second's worth may come at once.
+    /// Whether `host` is within its connection rate. Allows a burst of one second's worth of connections.
     fileprivate mutating func mayConnect(_ host: String, at now: Int64) -> Bool {
         guard let rate = rates.byAddress[host] ?? rates.ofOthers else { return true }
         let next = max(nextByAddress[host] ?? 0, now - Self.second)
@@ -91,17 +91,17 @@ extension ConnectionLedger.State {
         return true
     }
 
-    /// When a connection may begin; a second's worth may come at once.
+    /// When the next connection may start. Allows a burst of one second's worth of connections.
     fileprivate mutating func start(_ rate: Int, at now: Int64) -> Int64 {
         next = max(next, now - Self.second) + Self.second / Int64(rate)
         return max(next, now)
     }
 }
 
-/// Connections a second that addresses may make (KIP-612).
+/// The connections per second that each address may open (KIP-612).
 public struct AddressRates: Hashable, Sendable {
     public var byAddress: [String: Double]
-    /// Of each address without a rate of its own; nil: without limit.
+    /// The rate for each address that is not in `byAddress`; nil means unlimited.
     public var ofOthers: Double?
 
     public init(byAddress: [String: Double] = [:], ofOthers: Double? = nil) {

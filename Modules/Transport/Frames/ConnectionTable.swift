@@ -3,7 +3,7 @@
 internal import NIOCore
 internal import Primitives
 
-/// The open connections of one loop. Each knows its place, so that leaving costs the same however many there are.
+/// The open connections of one loop. Each connection stores its index, so removal takes constant time.
 struct ConnectionTable {
     static let noPosition = -1
     private(set) var all: [FrameConnection] = []
@@ -25,7 +25,7 @@ struct ConnectionTable {
 }
 
 extension ShardLoop {
-    /// How often idle and stalled connections are looked for; deadlines hold to within this.
+    /// The interval between checks for idle and stalled connections, and so the precision of their deadlines.
     static let sweepMilliseconds: Int64 = 250
 
     /// Looks for connections past a deadline, for the life of the loop.
@@ -39,7 +39,7 @@ extension ShardLoop {
     /// Cuts every connection, then calls `done`.
     func abortConnections(_ done: @escaping @Sendable () -> Void) {
         for connection in connections.all { connection.abort() }
-        // The cuts are queued on the loop already, so this comes after them.
+        // The aborts are already queued on the loop, so this runs after them.
         eventLoop.execute { done() }
     }
 }

@@ -6,22 +6,22 @@ public import Primitives
     import Glibc
 #endif
 
-/// A duplicate of an open file's descriptor, closed when nobody holds it any more.
+/// A duplicate of an open file's descriptor, closed when the last reference goes away.
 ///
-/// So a file can be sent from although its owner closes or deletes it meanwhile: the duplicate keeps the file, and its
-/// number cannot be given to another file.
+/// It lets a connection finish sending a file that its owner closes or deletes meanwhile: the duplicate keeps the file
+/// open, and its number cannot be reused for another file.
 public final class DescriptorLease: Sendable {
     public let descriptor: Int32
 
-    /// - Throws: the system's number when no descriptor can be had.
+    /// - Throws: `DescriptorFault` if the descriptor cannot be duplicated.
     public init(duplicating descriptor: Int32) throws(DescriptorFault) {
         self.descriptor = fcntl(descriptor, F_DUPFD_CLOEXEC, 0)
         guard self.descriptor >= 0 else { throw DescriptorFault(errno: errno) }
     }
 
-    /// Reads a part of the file, waiting for the device where the page cache does not have it.
+    /// Reads part of the file. Blocks on the disk if the bytes are not in the page cache.
     ///
-    /// - Returns: nil when the file ends before, or cannot be read.
+    /// - Returns: nil if the file is too short or cannot be read.
     public func bytes(at position: Int64, count: Int) -> SharedBytes? {
         SharedBytes(ofFile: descriptor, at: position, count: count)
     }
@@ -33,9 +33,9 @@ public final class DescriptorLease: Sendable {
 }
 
 extension SharedBytes {
-    /// Reads a part of a file, waiting for the device where the page cache does not have it.
+    /// Reads part of a file. Blocks on the disk if the bytes are not in the page cache.
     ///
-    /// - Returns: nil when the file ends before, or cannot be read.
+    /// - Returns: nil if the file is too short or cannot be read.
     init?(ofFile descriptor: Int32, at position: Int64, count: Int) {
         var done = 0
         let bytes = unsafe SharedBytes(count: count) { target in

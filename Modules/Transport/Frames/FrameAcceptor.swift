@@ -7,7 +7,7 @@ import Synchronization
     import Glibc
 #endif
 
-/// Makes connections of accepted channels.
+/// Turns accepted channels into `FrameConnection`s.
 final class FrameAcceptor: Sendable {
     private static let lastID = Atomic<UInt64>(0)
 
@@ -35,7 +35,7 @@ final class FrameAcceptor: Sendable {
             local: NetworkAddress(channel.localAddress) ?? .unknown, ledger: ledger)
         let receiver = FrameReceiver(loop: loop)
         if let tls {
-            // The socket reads into other memory than what is decrypted goes to.
+            // Encrypted and decrypted bytes need separate buffers, so the socket gets its own receiver.
             try channel.syncOptions?.setOption(.recvAllocator, value: FrameReceiver(loop: loop))
             let handler = TLSHandler(tls, role: .server, receiver: receiver)
             connection.tls = handler
@@ -55,7 +55,7 @@ final class FrameAcceptor: Sendable {
     }
 }
 
-/// Lets accepted connections in, or closes them at once when there are enough.
+/// Admits accepted connections, or closes them at once if they exceed a limit.
 final class AdmissionHandler: ChannelInboundHandler {
     typealias InboundIn = any Channel
     typealias InboundOut = any Channel
@@ -93,14 +93,14 @@ final class AdmissionHandler: ChannelInboundHandler {
         }
     }
 
-    /// Accepting failed, for want of descriptors say; NIO goes on with the next connection.
+    /// Accepting failed, for example because descriptors ran out. NIO continues with the next connection.
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
         acceptor.shardLoop(of: context.eventLoop).counters.acceptFailureCount += 1
         context.restAccepting(after: error)
     }
 }
 
-/// For listeners that do nothing else about connections they cannot accept.
+/// Pauses accepting after a failure, for listeners that have no `AdmissionHandler`.
 final class AcceptFailureHandler: ChannelInboundHandler {
     typealias InboundIn = any Channel
 
@@ -108,12 +108,12 @@ final class AcceptFailureHandler: ChannelInboundHandler {
 }
 
 extension ChannelHandlerContext {
-    /// How long a listener leaves connections in the kernel's queue for which there was no descriptor or no memory.
+    /// How long a listener stops accepting after the system ran out of descriptors or memory.
     private static let restMilliseconds: Int64 = 100
 
-    /// Accepts nothing for a moment when the system had no room for a connection.
+    /// Stops accepting for a moment if the system ran out of descriptors or memory.
     ///
-    /// It is still in the queue, so that the loop would try again at once, and do nothing else.
+    /// The connection is still in the kernel's queue, so without a pause the loop would spin on it.
     func restAccepting(after error: any Error) {
         guard let number = (error as? IOError)?.errnoCode, [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(number) else {
             return
@@ -129,11 +129,11 @@ extension ChannelHandlerContext {
 }
 
 extension NetworkAddress {
-    /// A peer that was gone before it could be asked.
+    /// The address of a peer that disconnected before its address could be read.
     static let unknown = NetworkAddress(host: "unknown", port: 0)
 
-    /// An IPv4 peer of a socket for both families comes as `::ffff:10.0.0.5` and is `10.0.0.5` here: limits, quotas and
-    /// clients know it by that.
+    /// Converts a socket address. A dual-stack socket reports an IPv4 peer as `::ffff:10.0.0.5`; that becomes
+    /// `10.0.0.5`, the form that limits, quotas and clients use.
     init?(_ address: SocketAddress?) {
         guard let address, let host = address.ipAddress, let port = address.port else { return nil }
         let isMapped = host.hasPrefix("::ffff:") && host.contains(".")

@@ -9,9 +9,10 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
     typealias OutboundIn = IOData
     typealias OutboundOut = IOData
 
-    /// Frames of a read are copied where it filled less than this share of its buffer, or brought no more than these bytes.
+    /// The frames of a read are copied if it filled less than 1/`sharedPartMin` of its buffer, or brought at most
+    /// `copiedByteCountMax` bytes.
     ///
-    /// Else hundreds of small requests that wait for the disk would keep a whole buffer each.
+    /// Otherwise hundreds of small requests that wait for the disk would each keep a whole buffer alive.
     static let sharedPartMin = 4
     static let copiedByteCountMax = 4096
     static let prefixByteCount = 4
@@ -61,7 +62,7 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
 
     func channelWritabilityChanged(context: ChannelHandlerContext) { connection.writabilityChanged() }
 
-    /// NIO asks to go on reading after each read; not answering is how reading pauses.
+    /// NIO asks for the next read after each one. Not forwarding the request pauses reading.
     func read(context: ChannelHandlerContext) {
         if connection.mayRead { context.read() }
     }
@@ -75,10 +76,10 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
         connection.finish(errorNumber.map { .failed(errno: $0) } ?? .peerClosed)
     }
 
-    /// What one look over the received bytes found.
+    /// The result of one pass over the received bytes.
     private struct Scan {
         var consumedByteCount = 0
-        /// Of the frame that begins after the consumed bytes, prefix included; at least the prefix.
+        /// The size of the next frame, prefix included; just the prefix size while the prefix is incomplete.
         var nextFrameByteCount = prefixByteCount
         var invalidSize: Int32?
     }
@@ -89,14 +90,14 @@ final class FrameChannelHandler: ChannelInboundHandler, ChannelOutboundHandler {
             buffer.readableBytes <= Self.copiedByteCountMax
             || buffer.readableBytes * Self.sharedPartMin < buffer.storageCapacity
         return unsafe buffer.withUnsafeReadableBytesWithStorageManagement { bytes, storage in
-            // The storage owns the bytes, and nobody writes to them while it has more than one owner: NIO copies then.
+            // The storage owns the bytes and does not change while it is shared, because NIO copies on write.
             let shared = unsafe SharedBytes(
                 base: bytes.baseAddress, count: bytes.count, owner: storage.takeUnretainedValue())
             return deliverFrames(of: shared, copying: isSparse)
         }
     }
 
-    /// - Parameter isSparse: Complete frames get memory of their own.
+    /// - Parameter isSparse: Whether to copy complete frames instead of sharing the read buffer.
     private func deliverFrames(of received: SharedBytes, copying isSparse: Bool) -> Scan {
         var (bytes, isSparse) = (received, isSparse)
         var scan = Scan()

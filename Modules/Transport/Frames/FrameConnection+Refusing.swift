@@ -4,9 +4,9 @@ internal import Primitives
 internal import WireProtocol
 
 extension FrameConnection {
-    /// Closes the connection because no frame has this size.
+    /// Closes the connection because its size prefix is invalid.
     ///
-    /// A node or the myelin tool that took this port for one of the RPC is told so first, in a frame that it understands.
+    /// If a node or the myelin tool mistook this port for an RPC port, it first gets an RPC error frame that says so.
     func refuse(size: Int32) {
         if UInt32(bitPattern: size) == FrameHeader.magicAndVersion {
             write(Self.misdirection)
@@ -15,7 +15,7 @@ extension FrameConnection {
         cut(.frameSizeInvalid(size))
     }
 
-    /// The whole frame (docs/formats/rpc.md).
+    /// The encoded error frame for an RPC caller on the wrong port (docs/formats/rpc.md).
     private static let misdirection: [UInt8] = {
         let error = RPCError(
             .wrongMagic, "this is the port of Kafka clients",

@@ -15,11 +15,10 @@ public struct ConnectionID: Hashable, Comparable, Sendable, CustomStringConverti
     public var description: String { String(rawValue) }
 }
 
-/// A connection that carries frames, and its output.
+/// A connection that carries length-prefixed frames.
 ///
-/// What is written appears in that order, pieces and files alike. Output collects until `flush` or the end of the
-/// loop's round, then leaves with one `writev` (and one `sendfile` per file). Except for what says otherwise,
-/// call on `loop`.
+/// Bytes and files are sent in the order written. Output is buffered until `flush` or the end of the loop's round, then
+/// sent with one `writev` (and one `sendfile` per file). Call methods on `loop` unless they say otherwise.
 public final class FrameConnection: @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable; the rest is touched on the loop only, which writes and closes
     // check.
@@ -32,9 +31,9 @@ public final class FrameConnection: @unchecked Sendable {
     /// See `ConnectionLimits.idleMilliseconds`; shorter before authentication.
     public var idleMilliseconds: Int64
 
-    /// Between the connection and its socket; nil: bytes go as they are.
+    /// The TLS handler between the connection and its socket; nil for plaintext.
     var tls: TLSHandler?
-    /// Of the peer, when the connection is open; nil when it showed none.
+    /// The peer's certificate, known once the connection is open; nil if the peer presented none.
     public var certificate: PeerCertificate? { tls?.certificate }
 
     let limits: ConnectionLimits
@@ -44,9 +43,9 @@ public final class FrameConnection: @unchecked Sendable {
     var position = ConnectionTable.noPosition
     var activeAt: Instant
     private(set) var isReadingPaused = false
-    /// Held up until other frames have left the memory of the loop; the peer's time goes on.
+    /// Whether reading is paused until the loop has memory for this frame. The peer's deadlines keep running.
     private(set) var isWaitingForMemory = false
-    /// Of frames that the handler works on.
+    /// The bytes of frames that the handler is still working on.
     private(set) var keptByteCount = 0
     private var received: FrameProgress
     private(set) var closeReason: CloseReason?
@@ -54,7 +53,7 @@ public final class FrameConnection: @unchecked Sendable {
     private var output = ByteBuffer()
     private var isWaitingForFlush = false
     private var hasUnflushedFiles = false
-    /// Bytes given to the socket's queue, ever.
+    /// The total number of bytes ever queued on the socket.
     private var queuedByteCount = 0
     private var progress = OutputProgress()
 
@@ -74,11 +73,11 @@ public final class FrameConnection: @unchecked Sendable {
         received = FrameProgress(openedAt: activeAt)
     }
 
-    /// Bounds of a peer that has yet to prove who it is.
+    /// Limits for a peer that has not authenticated yet.
     private static let untrustedFrameByteCountMax = 64 << 10
     private static let untrustedIdleMilliseconds: Int64 = 10_000
 
-    /// Takes small frames only and waits for no long time, until `trust`.
+    /// Applies the smaller frame size and shorter idle time for unauthenticated peers, until `trust` is called.
     public func distrust() {
         frameByteCountMax = min(Self.untrustedFrameByteCountMax, limits.frameByteCountMax)
         idleMilliseconds = min(Self.untrustedIdleMilliseconds, limits.idleMilliseconds)
@@ -89,12 +88,13 @@ public final class FrameConnection: @unchecked Sendable {
         idleMilliseconds = limits.idleMilliseconds
     }
 
-    /// Whether frames still come and writes still go somewhere.
+    /// Whether the connection still delivers frames and accepts writes.
     public var isOpen: Bool { context != nil && closeReason == nil }
 
     // MARK: Writing
 
-    /// Appends `bytes` as they are: the size prefix is the caller's, because a file may follow. Nothing once closed.
+    /// Appends `bytes` unchanged. The caller writes the size prefix, because a file may follow. Does nothing once the
+    /// connection is closed.
     public func write(_ bytes: [UInt8]) {
         guard prepareOutput() else { return }
         output.writeBytes(bytes)
@@ -108,10 +108,10 @@ public final class FrameConnection: @unchecked Sendable {
         outputGrew()
     }
 
-    /// Appends `count` bytes of a file from `position` on, sent by the kernel from its page cache.
+    /// Appends `count` bytes of a file starting at `position`, which the kernel sends from its page cache.
     ///
-    /// The lease is held until they are sent. The file must not be truncated below the range; a peer then waits for bytes
-    /// that never come and is cut as stalled.
+    /// The lease is held until they are sent. The file must not be truncated below the range, or the peer waits for
+    /// bytes that never come and is disconnected as stalled.
     public func writeFile(_ lease: DescriptorLease, position: Int64, count: Int) {
         precondition(position >= 0 && count >= 0, "\(count) bytes of a file from \(position) on")
         loop.preconditionCurrent()
@@ -121,7 +121,7 @@ public final class FrameConnection: @unchecked Sendable {
         let region = FileRegion(fileHandle: handle, readerIndex: Int(position), endIndex: Int(position) + count)
         let sent = context.eventLoop.makePromise(of: Void.self)
         sent.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in
-            // The descriptor is the lease's to close, not the handle's.
+            // The lease closes the descriptor, so the handle must not.
             _ = try? handle.takeDescriptorOwnership()
             withExtendedLifetime(lease) {}
         }
@@ -154,7 +154,7 @@ public final class FrameConnection: @unchecked Sendable {
         do {
             return try options.getOption(.bufferedWritableBytes) + (tls?.waitingByteCount ?? 0)
         } catch {
-            // Asked of a closed channel: what waited is gone.
+            // The channel is closed, so its queued bytes are gone.
             return 0
         }
     }
@@ -173,7 +173,7 @@ public final class FrameConnection: @unchecked Sendable {
         loop.flushAtRoundEnd(self)
     }
 
-    /// Moves what is collected to the socket's queue and lends the memory back to the loop.
+    /// Moves the buffered output to the socket's queue and returns the buffer to the loop's pool.
     private func queueOutput() {
         guard let context, output.readableBytes > 0 else { return }
         queuedByteCount += output.readableBytes
@@ -185,13 +185,13 @@ public final class FrameConnection: @unchecked Sendable {
 
     // MARK: Reading
 
-    /// Stops taking bytes from the socket, so that the peer is slowed down. Frames of the current read still come.
+    /// Stops reading from the socket, which slows the peer down. Frames of the current read are still delivered.
     public func pauseReading() {
         loop.preconditionCurrent()
         isReadingPaused = true
     }
 
-    /// Takes bytes again.
+    /// Undoes `pauseReading`.
     public func resumeReading() {
         loop.preconditionCurrent()
         guard isReadingPaused else { return }
@@ -210,7 +210,7 @@ public final class FrameConnection: @unchecked Sendable {
     /// Bytes of a frame that is not complete.
     var begunByteCount: Int { received.heldByteCount }
 
-    /// A read ended: takes account of the beginning of a frame that stays in memory.
+    /// Accounts for the partial frame that stays in memory after a read.
     func noteRead(begunByteCount: Int, completedSome: Bool) {
         loop.counters.heldByteCount += begunByteCount - received.heldByteCount
         received.noteRead(begunByteCount: begunByteCount, completedSome: completedSome, at: loop.coarseNow)
@@ -222,20 +222,20 @@ public final class FrameConnection: @unchecked Sendable {
         }
     }
 
-    /// Adds to the memory that the loop holds for its connections, or takes from it.
+    /// Adds `byteCount` to the memory that the loop holds for its connections; a negative count releases memory.
     ///
-    /// For frames that are kept while they are worked on; they are given back in the order in which they came.
+    /// A handler calls this for frames that it keeps while it works on them, and releases them in arrival order.
     public func hold(_ byteCount: Int) {
         keptByteCount += byteCount
         loop.counters.heldByteCount += byteCount
-        // Nothing else was kept when the overdraft began, so what is given back first is the frame that overdrew.
+        // No other frame was held when the overdraft began, so the first frame released is the one that overdrew.
         if byteCount < 0 { loop.endOverdraft(of: self) }
     }
 
-    /// Whether the begun frame may have more memory than there is.
+    /// Whether the partial frame may exceed the loop's memory budget.
     ///
-    /// Not while earlier ones are unanswered: an answer can pause the connection, for a quota say, and the frame would
-    /// then stay where it is, half received.
+    /// It may not while earlier frames are unanswered: a response can pause the connection, for example for a quota,
+    /// and the frame would then stay half received.
     var mayOverdraw: Bool { isReading && keptByteCount == 0 }
 
     private func waitForMemory() {
@@ -244,7 +244,7 @@ public final class FrameConnection: @unchecked Sendable {
         loop.frameMemory.enter(self)
     }
 
-    /// Reads on: there is memory, or no need of it any more.
+    /// Resumes reading because memory is available or no longer needed.
     func stopWaitingForMemory() {
         guard isWaitingForMemory else { return }
         isWaitingForMemory = false
@@ -272,7 +272,7 @@ public final class FrameConnection: @unchecked Sendable {
         cut(.closedHere)
     }
 
-    /// Closes for `reason`, after the caller has returned, so that no handler is called from within its own call.
+    /// Closes for `reason` after the caller has returned, so that a handler is never re-entered.
     func cut(_ reason: CloseReason) {
         guard context != nil else { return }
         if closeReason == nil { closeReason = reason }
@@ -298,7 +298,7 @@ public final class FrameConnection: @unchecked Sendable {
     }
 }
 
-/// Life of a connection, driven by its channel handler.
+/// The connection's life cycle, driven by its channel handler.
 extension FrameConnection {
     func open(_ context: ChannelHandlerContext, handler: any FrameHandler) {
         self.context = context
@@ -337,7 +337,7 @@ extension FrameConnection {
 
     func abort(of ledger: ConnectionLedger) { if ledger === self.ledger { abort() } }
 
-    /// The channel is gone.
+    /// Cleans up after the channel has closed, and tells the handler.
     func finish(_ reason: CloseReason) {
         guard context != nil else { return }
         let reason = closeReason ?? reason
@@ -356,18 +356,18 @@ extension FrameConnection {
     }
 }
 
-/// A descriptor could not be used; the system's number says why.
+/// A failed operation on a file descriptor, with its `errno`.
 public struct DescriptorFault: Error, Hashable, Sendable {
     public let errno: Int32
     public init(errno: Int32) { self.errno = errno }
 }
 
-/// Whether a peer takes what waits for it.
+/// Tracks whether a peer is reading the output queued for it.
 struct OutputProgress {
     private var takenByteCount = -1
     private var since = Instant.distantFuture
 
-    /// True when nothing more has been taken than `milliseconds` ago.
+    /// Whether the peer has read nothing for `milliseconds`.
     mutating func isStalled(takenByteCount: Int, at now: Instant, afterMilliseconds milliseconds: Int64) -> Bool {
         guard takenByteCount == self.takenByteCount else {
             self.takenByteCount = takenByteCount

@@ -2,11 +2,11 @@
 
 public import Primitives
 
-/// What serves one connection. Every call comes on the connection's loop.
+/// Serves one connection. Every method is called on the connection's loop.
 ///
-/// Calls come in the order `opened`, then any number of the others, then `closed`, which is the last.
+/// `opened` is called first and `closed` last, with any number of other calls in between.
 public protocol FrameHandler: AnyObject {
-    /// The connection stands and can be written to.
+    /// The connection is established and can be written to.
     func opened(_ connection: FrameConnection)
 
     /// One complete frame, without its size prefix.
@@ -30,21 +30,21 @@ public protocol FrameHandler: AnyObject {
 
 /// Why a connection ended.
 public enum CloseReason: Hashable, Sendable {
-    /// The peer ended it, in order.
+    /// The peer closed it normally.
     case peerClosed
     /// `close` or `abort` was called.
     case closedHere
-    /// The size prefix was negative, smaller than the least frame or larger than the limit.
+    /// The size prefix was negative, or outside the limits for a frame.
     case frameSizeInvalid(Int32)
     /// Nothing was received for the idle time and nothing waited to be sent.
     case idle
-    /// The first whole frame did not come in time, or a frame that had begun came too slowly.
+    /// The first complete frame did not arrive in time, or a partial frame arrived too slowly.
     case tooSlow
-    /// More waited to be sent than the limit allows.
+    /// The pending output exceeded its limit.
     case outputOverflow
-    /// The peer took no byte of what waited to be sent for the time allowed.
+    /// The peer read none of the pending output within the time allowed.
     case outputStalled
-    /// The system reported an error, by its number: reset, unreachable, timed out; 0 where it has none.
+    /// The system reported an error such as reset, unreachable or timed out. `errno` is 0 if there is none.
     case failed(errno: Int32)
 }
 
@@ -62,27 +62,27 @@ public struct ConnectionLimits: Hashable, Sendable {
     /// Time without a received byte after which a connection is closed, unless something waits to be sent
     /// (Kafka's `connections.max.idle.ms`).
     public var idleMilliseconds: Int64 = 600_000
-    /// Time in which a peer must have taken some of what waits to be sent. The kernel asks for more only when about a
-    /// third of its send buffer (up to 4 MiB) is free, so a peer must read about that much in this time.
+    /// The time in which a peer must read some of its pending output. The kernel asks for more only when about a third
+    /// of its send buffer (up to 4 MiB) is free, so a peer must read about that much in this time.
     public var stallMilliseconds: Int64 = 30_000
     /// Time from the start of a connection in which its first whole frame must come.
     public var firstFrameMilliseconds: Int64 = 30_000
     /// Time from its first byte in which a frame must be complete.
     public var frameMilliseconds: Int64 = 60_000
-    /// Least bytes a second of a frame that has begun, looked at once it is `frameGraceMilliseconds` old.
+    /// The minimum rate of a partial frame in bytes per second, checked once it is `frameGraceMilliseconds` old.
     public var frameRateMin = 1_024
     public var frameGraceMilliseconds: Int64 = 10_000
-    /// Bytes that one loop holds in frames that have begun or are not answered. Past that, frames of more than
-    /// `smallFrameByteCount` are read on one after the other, however large, and the time of those that wait goes on.
-    /// Whoever holds them up, by sending less than `smallFrameByteCount` in `frameGraceMilliseconds`, is cut.
+    /// One loop's memory budget for partial and unanswered frames. Above it, frames larger than `smallFrameByteCount`
+    /// are read one at a time, whatever their size, and the deadlines of the waiting ones keep running. A peer that
+    /// holds them up by sending less than `smallFrameByteCount` in `frameGraceMilliseconds` is disconnected.
     public var heldByteCountMax = 64 << 20
     public var smallFrameByteCount = 64 << 10
     /// Open connections of one listener, and of one address on it. More are closed at once and counted.
     public var connectionCountMax = 10_000
     public var connectionCountPerAddressMax = 1_000
-    /// Addresses with a number of their own.
+    /// Overrides of `connectionCountPerAddressMax` for single addresses.
     public var connectionCountMaxByAddress: [String: Int] = [:]
-    /// Connections a second of one listener that are served as they come; further ones wait their turn, unread.
+    /// The new connections per second that a listener serves at once. Further ones wait their turn, unread.
     public var connectionRateMax = Int(Int32.max)
 
     /// The defaults, each of which can be changed.

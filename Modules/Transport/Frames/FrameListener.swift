@@ -15,7 +15,7 @@ public enum ListenerFault: Error, Hashable, Sendable, CustomStringConvertible {
     case portInUse(NetworkAddress)
     /// Ports below 1024 need a privilege.
     case notPermitted(NetworkAddress)
-    /// The name or number is no address of this machine.
+    /// The host is not an address of this machine.
     case addressUnusable(NetworkAddress)
     case failed(NetworkAddress, errno: Int32)
 
@@ -46,9 +46,9 @@ public enum ListenerFault: Error, Hashable, Sendable, CustomStringConvertible {
 /// long, and the kernel's hashing (SO_REUSEPORT) leaves loops idle when there are few.
 /// - SeeAlso: docs/decisions/0009-edge.md
 public final class FrameListener: Sendable {
-    /// What becomes of who connects.
+    /// The state of the listening socket.
     private enum Door {
-        /// The port is ours, and the kernel refuses everybody.
+        /// The port is bound, but the kernel refuses all connections.
         case reserved(ReservedPort)
         case opening
         case open(any Channel)
@@ -88,11 +88,12 @@ public final class FrameListener: Sendable {
         return listener
     }
 
-    /// Takes `host` (empty: every address of the machine) and `port` (0: any free one) and refuses everybody until `open`.
+    /// Binds `host` (empty: every address of the machine) and `port` (0: any free one), but refuses connections until
+    /// `open`.
     ///
     /// - Parameters:
-    ///   - other: A listener whose connections count together with those of this one, and are drained with them.
-    ///   - tls: What the listener proves itself by; nil: bytes go as they are.
+    ///   - other: A listener whose connections are counted and drained together with those of this one.
+    ///   - tls: The listener's TLS context; nil for plaintext.
     ///   - makeHandler: Makes the handler of a new connection, on the connection's loop.
     public static func reserve(
         host: String, port: Int, group: ShardLoopGroup, limits: ConnectionLimits = ConnectionLimits(),
@@ -105,7 +106,7 @@ public final class FrameListener: Sendable {
         return FrameListener(reserved, group: group, limits: limits, acceptor: acceptor, ledger: ledger)
     }
 
-    /// Accepts connections from now on. Does nothing where it does already, or does no more.
+    /// Starts accepting connections. Does nothing if the listener is already open or has been closed.
     public func open() async throws(ListenerFault) {
         let reserved = door.withLock { door -> ReservedPort? in
             guard case .reserved(let port) = door else { return nil }
@@ -145,7 +146,7 @@ public final class FrameListener: Sendable {
             }
     }
 
-    /// What it proves itself by now; nil without TLS. Callable from anywhere.
+    /// The listener's current certificate; nil without TLS. Callable from anywhere.
     public var certificate: PeerCertificate? { acceptor.tls?.certificate }
 
     /// Connections open now. Callable from anywhere.
@@ -154,7 +155,7 @@ public final class FrameListener: Sendable {
     /// Limits how often addresses may connect, from now on. Callable from anywhere.
     public func limit(_ rates: AddressRates) { ledger.limit(rates) }
 
-    /// Accepts no more; open connections go on.
+    /// Stops accepting connections. Open connections are not affected.
     public func stopAccepting() async {
         let channel = door.withLock { door -> (any Channel)? in
             if case .open(let channel) = door { return channel }
@@ -169,8 +170,8 @@ public final class FrameListener: Sendable {
         acceptor.tls?.endHandshakes()
     }
 
-    /// Accepts no more, tells the handlers to finish (`FrameHandler.draining`), and cuts what is left after
-    /// `milliseconds`. Returns when no connection is open.
+    /// Stops accepting, tells the handlers to finish (`FrameHandler.draining`), and aborts the connections that are
+    /// left after `milliseconds`. Returns when no connection is open.
     public func drain(withinMilliseconds milliseconds: Int64) async {
         await stopAccepting()
         for loop in group.loops {

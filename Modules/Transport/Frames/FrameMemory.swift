@@ -2,9 +2,9 @@
 
 internal import Primitives
 
-/// Who waits for the memory that one loop has for large frames, and who may take more than there is.
+/// The connections that wait for a loop's memory for large frames, and the one that may exceed the budget.
 struct FrameMemory {
-    /// Who has waited longest comes first. Exactly those whose `isWaitingForMemory` is true.
+    /// The connections whose `isWaitingForMemory` is true, longest waiting first.
     private(set) var waiting: [FrameConnection] = []
     var overdraft: Overdraft?
 
@@ -18,18 +18,18 @@ struct FrameMemory {
     }
 }
 
-/// The one frame of a loop that may go beyond the loop's share of memory.
+/// The one frame of a loop that may exceed the loop's memory budget.
 ///
-/// Frames that have begun would else wait for each other, each with its part in memory; one that is larger than the
-/// share would wait for itself. Until this one is answered it counts against nobody else: others go on as if it were
-/// not there, and a loop holds one such frame besides its share.
+/// Without it, partial frames would wait for each other's memory forever, and a frame larger than the budget could
+/// never complete. Until this frame is answered it does not count against the budget, so other frames continue as if it
+/// were not there. A loop therefore holds at most its budget plus one frame.
 struct Overdraft {
     let connection: FrameConnection
-    /// Of the frame, as far as it is here.
+    /// The bytes of the frame received so far.
     private(set) var byteCount: Int
-    /// All of the frame is here, and it is worked on.
+    /// Whether the whole frame has arrived and is being handled.
     private(set) var isComplete = false
-    /// When it last got on, and how much was here then.
+    /// The frame's size and the time when it last made progress.
     private var mark: (byteCount: Int, at: Instant)
 
     init(of connection: FrameConnection, at now: Instant) {
@@ -40,7 +40,7 @@ struct Overdraft {
 
     mutating func grow(to byteCount: Int, at now: Instant) {
         self.byteCount = byteCount
-        // A byte now and then is no getting on.
+        // A trickle of bytes does not count as progress.
         if byteCount - mark.byteCount >= connection.limits.smallFrameByteCount { mark = (byteCount, now) }
     }
 
@@ -50,30 +50,30 @@ struct Overdraft {
         mark = (byteCount, now)
     }
 
-    /// Whether it has not got on for so long that others may have its place.
+    /// Whether the frame has made no progress for so long that another frame may take the overdraft.
     func isStalled(at now: Instant) -> Bool {
         now.milliseconds(since: mark.at) >= connection.limits.frameGraceMilliseconds
     }
 }
 
 extension ShardLoop {
-    /// Whether a large frame of `connection` may be read on.
+    /// Whether `connection` may continue to read a large frame.
     func hasMemory(for connection: FrameConnection) -> Bool {
         isOverdrawing(connection) || sharedByteCount <= connection.limits.heldByteCountMax
     }
 
-    /// What the loop holds, but for the frame that overdraws.
+    /// The bytes that the loop holds, not counting the overdraft.
     private var sharedByteCount: Int { counters.heldByteCount - (frameMemory.overdraft?.byteCount ?? 0) }
 
-    /// Whether the frame that `connection` receives is the one that may be larger.
+    /// Whether the frame that `connection` is receiving holds the overdraft.
     private func isOverdrawing(_ connection: FrameConnection) -> Bool {
         guard let overdraft = frameMemory.overdraft else { return false }
         return overdraft.connection === connection && !overdraft.isComplete
     }
 
-    /// Lets frames read on that wait for memory: as many as there is memory for, and one of them in any case.
+    /// Resumes as many waiting connections as there is memory for, or lets one overdraw if there is none.
     ///
-    /// Called when a round ends, because what the round answered has left the memory.
+    /// Called at the end of a round, because the frames answered in that round have freed their memory.
     func shareOutMemory() {
         guard let first = frameMemory.waiting.first else { return }
         if !hasMemory(for: first) { letOneOverdraw() }
@@ -81,7 +81,7 @@ extension ShardLoop {
         while let next = frameMemory.waiting.first,
             sharedByteCount + expectedByteCount <= next.limits.heldByteCountMax
         {
-            // Its next read may well bring as much again.
+            // Assume that its next read brings as many bytes again.
             expectedByteCount += next.begunByteCount
             next.stopWaitingForMemory()
         }
@@ -95,7 +95,7 @@ extension ShardLoop {
         next.stopWaitingForMemory()
     }
 
-    /// A read of `connection` ended: if its frame overdraws, more of it is here, or all.
+    /// Updates the overdraft after a read, if the frame of `connection` holds it.
     func updateOverdraft(of connection: FrameConnection, isComplete: Bool) {
         guard isOverdrawing(connection) else { return }
         if !isComplete {
@@ -107,15 +107,15 @@ extension ShardLoop {
         }
     }
 
-    /// The frame of `connection` that overdrew, if one did, has left the memory.
+    /// Ends the overdraft if `connection` holds it.
     func endOverdraft(of connection: FrameConnection) {
         if frameMemory.overdraft?.connection === connection { frameMemory.overdraft = nil }
     }
 
-    /// Gives the place of a frame that does not get on to others, if they wait for it.
+    /// Takes the overdraft away from a stalled frame if other frames are waiting for it.
     ///
-    /// A peer that does not send is cut, because what it has sent would stay in memory. An answer that takes long (a
-    /// replica is slow, say) is nobody's fault here.
+    /// A peer that stopped sending is disconnected, because its partial frame would stay in memory. A peer that is
+    /// waiting for a slow response (because of a slow replica, say) stays connected.
     func reviewOverdraft() {
         guard let overdraft = frameMemory.overdraft, overdraft.isStalled(at: coarseNow),
             frameMemory.waiting.contains(where: { $0.mayOverdraw })

@@ -2,10 +2,10 @@
 
 package import Primitives
 
-/// Whether a peer sends what it has begun, and how much of it lies in memory.
+/// Tracks how much of a partial frame has arrived, and whether the peer sends it fast enough.
 package struct FrameProgress {
     private let openedAt: Instant
-    /// When the begun frame began, or reading went on after it was held up from here.
+    /// When the partial frame began, or when reading resumed after this end had paused it.
     private var beganAt: Instant
     private var arrivedByteCount = 0
     private var isFirst = true
@@ -15,12 +15,12 @@ package struct FrameProgress {
         beganAt = now
     }
 
-    /// Bytes of the begun frame that are here.
+    /// The bytes of the partial frame received so far.
     package var heldByteCount: Int { arrivedByteCount }
 
-    /// A read ended, with `byteCount` bytes of a frame that is not complete; 0: none has begun.
+    /// Records a read that left `byteCount` bytes of a partial frame; 0 means that there is none.
     ///
-    /// - Parameter completedSome: Whether the read completed frames, so that a begun one is new.
+    /// - Parameter completedSome: Whether the read completed a frame, in which case the partial frame is a new one.
     package mutating func noteRead(begunByteCount byteCount: Int, completedSome: Bool, at now: Instant) {
         if completedSome { isFirst = false }
         if completedSome || arrivedByteCount == 0 { beganAt = now }
@@ -37,6 +37,6 @@ package struct FrameProgress {
             && Int64(arrivedByteCount) < Int64(limits.frameRateMin) * age / 1_000
     }
 
-    /// Reading was held up from here, so the peer begins anew to be slow.
+    /// Restarts the frame's clock, so that a pause made by this end does not count against the peer.
     package mutating func restart(at now: Instant) { beganAt = now }
 }

@@ -2,29 +2,29 @@
 
 internal import NIOCore
 
-/// Chooses the memory that the next read of one connection goes to.
+/// Chooses the buffer for the next read of one connection.
 ///
-/// Without a begun frame that is a buffer of the loop's pool. A begun frame goes on where it started when there
-/// is room; else it moves to memory that grows with what has arrived, so that a large frame ends up in one piece,
-/// its bytes moved at most once on average, and a size prefix alone reserves nothing.
+/// With no partial frame, that is a buffer from the loop's pool. A partial frame stays in its buffer if there is room;
+/// otherwise it moves to a buffer that grows with the bytes received. So a large frame ends up contiguous, its bytes
+/// move at most once on average, and a size prefix alone reserves no memory.
 final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     // Proof of @unchecked: NIO asks for memory on the channel's loop, and the handler runs there too.
 
-    /// Bytes one read may bring. FACTS of the edge: 256 KiB beats 64 KiB by 15 to 20 % of CPU per byte.
+    /// The most bytes one read may bring. 256 KiB takes 15 to 20 % less CPU per byte than 64 KiB.
     static let readByteCountMax = 256 << 10
-    /// The pool below keeps a connection's very first buffer for ever, so that one is small.
+    /// NIO's own pool keeps a connection's first buffer forever, so that buffer is small.
     static let firstReadByteCount = 512
 
     let loop: ShardLoop
     private var isFirstRead = true
     private var partial: ByteBuffer?
-    /// Bytes of the begun frame, prefix included; 4 while the prefix itself is incomplete.
+    /// The size of the partial frame, prefix included; 4 while the prefix itself is incomplete.
     private var frameByteCount = 0
-    /// Bytes of the begun frame that were in the buffer already when it was lent for a read.
+    /// The bytes of the partial frame that were already in the buffer when NIO took it for a read.
     private var lentByteCount = 0
-    /// A begun frame was lent for a read that has not come back.
+    /// Whether NIO has taken the partial frame's buffer for a read and not returned it yet.
     private var hasLentPartial = false
-    /// The read it was lent for brought nothing, so the frame's beginning is gone: the stream is of no use any more.
+    /// Whether a read dropped the partial frame's buffer by returning nothing. The stream is unusable after that.
     private(set) var hasLostBytes = false
 
     init(loop: ShardLoop) { self.loop = loop }
@@ -51,7 +51,7 @@ final class FrameReceiver: RecvByteBufferAllocator, @unchecked Sendable {
     /// How many of a read's bytes are new, and not the beginning of a frame that came before.
     func newByteCount(of buffer: ByteBuffer) -> Int { buffer.readableBytes - lentByteCount }
 
-    /// A read came back; its bytes are the handler's.
+    /// Records that NIO has returned the buffer. The handler now owns its bytes.
     func readCompleted() { hasLentPartial = false }
 
     /// Keeps the beginning of a frame of `frameByteCount` bytes until the next read.

@@ -8,24 +8,24 @@ internal import Synchronization
     import Glibc
 #endif
 
-/// A port that is bound and not listened on: nobody else gets it, and who connects is refused at once.
+/// A port that is bound but not listening: no other socket can take it, and connections are refused at once.
 final class ReservedPort: Sendable {
     /// Connections that wait to be accepted. After a restart thousands come at once.
     private static let backlog: Int32 = 1024
 
     /// The real port when 0 was asked for.
     let address: NetworkAddress
-    /// nil when it was given away.
+    /// The bound socket; nil once `open` has handed it to NIO.
     private let descriptor: Mutex<Int32?>
 
-    /// - Parameter asked: An empty host or `::` is every address of the machine, of both families. Of a name with addresses of
-    ///   both, `localhost` say, the IPv4 one is taken, as Kafka does.
+    /// - Parameter asked: An empty host or `::` means every IPv4 and IPv6 address of the machine. If a name such as
+    ///   `localhost` has both kinds of address, the IPv4 one is used, as in Kafka.
     init(_ asked: NetworkAddress) throws(ListenerFault) {
         do {
             let descriptor = try Self.bind(to: asked)
             do {
                 address = try NetworkAddress(Self.localAddress(of: descriptor)) ?? asked
-                // With the option another socket could listen at the port before this one does.
+                // With the option left on, another socket could listen on the port before this one does.
                 try Self.set(SO_REUSEADDR, of: SOL_SOCKET, to: 0, on: descriptor)
             } catch {
                 close(descriptor)
@@ -39,7 +39,7 @@ final class ReservedPort: Sendable {
 
     deinit { descriptor.withLock { if let unused = $0 { close(unused) } } }
 
-    /// Has `bootstrap` accept what connects from now on.
+    /// Starts listening and lets `bootstrap` accept the connections.
     ///
     /// - Precondition: called once.
     func open(with bootstrap: ServerBootstrap) async throws -> any Channel {
@@ -54,7 +54,7 @@ final class ReservedPort: Sendable {
             throw error
         }
         let channel = try await bootstrap.withBoundSocket(taken).get()
-        // NIO has listened once more, with a queue of its own length.
+        // NIO has called `listen` again with its own backlog, so restore ours.
         try Self.listen(on: taken)
         return channel
     }
@@ -87,7 +87,7 @@ final class ReservedPort: Sendable {
         guard descriptor >= 0 else { throw IOError(errnoCode: errno, reason: "socket") }
         do {
             try set(SO_REUSEADDR, of: SOL_SOCKET, to: 1, on: descriptor)
-            // What the machine's default is, `::` stands for IPv4 too.
+            // Make `::` cover IPv4 too, whatever the machine's default is.
             if isSix { try set(IPV6_V6ONLY, of: Int32(IPPROTO_IPV6), to: 0, on: descriptor) }
             // Proof: the pointer and its size come from NIO and are used during the call only.
             let bound = unsafe target.withSockAddr { pointer, size in

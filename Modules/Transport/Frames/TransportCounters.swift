@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What the connections of one loop have done since it started. All only grow but `openCount` and `heldByteCount`.
+/// Counters for the connections of one loop since it started. Only `openCount` and `heldByteCount` can decrease.
 public struct TransportCounters: Hashable, Sendable {
     public var openCount = 0
     public var acceptedCount: UInt64 = 0
-    /// Refused because the listener, or the peer's address, has its most connections open.
+    /// Connections refused because the listener, or the peer's address, had reached its connection limit.
     public var rejectedByTotalCount: UInt64 = 0
     public var rejectedByAddressCount: UInt64 = 0
     /// Refused because the peer's address made too many connections a second.
     public var rejectedByRateCount: UInt64 = 0
-    /// Refused in the handshake of TLS, or given up by the peer there.
+    /// Connections that failed the TLS handshake, or that the peer abandoned during it.
     public var rejectedByTLSCount: UInt64 = 0
-    /// Let in later than they came, because there were too many a second.
+    /// Connections that were delayed by the listener's rate limit.
     public var delayedCount: UInt64 = 0
-    /// The system could not accept: mostly no descriptor was free.
+    /// Failed `accept` calls, usually because no descriptor was free.
     public var acceptFailureCount: UInt64 = 0
     public var frameCount: UInt64 = 0
-    /// Size prefixes and payloads as they arrived.
+    /// Bytes received, size prefixes included.
     public var receivedByteCount: UInt64 = 0
-    /// Handed to the socket's queue, files included.
+    /// Bytes queued on sockets, files included.
     public var sentByteCount: UInt64 = 0
     /// Connections closed because of a bad size prefix, silence, too much output, a peer that stopped reading.
     public var invalidFrameCount: UInt64 = 0
@@ -26,7 +26,7 @@ public struct TransportCounters: Hashable, Sendable {
     public var slowCount: UInt64 = 0
     public var overflowCount: UInt64 = 0
     public var stallCount: UInt64 = 0
-    /// Bytes in frames that have begun or are not answered, now.
+    /// Bytes currently held in partial or unanswered frames.
     public var heldByteCount = 0
     /// Rounds of work; bytes or frames per round tell how well the load coalesces.
     public var roundCount: UInt64 = 0

@@ -89,12 +89,12 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         }
     }
 
-    /// The first of response and deadline counts.
+    /// Sends the handler's response or the timeout response, whichever comes first.
     private func finishAnswering(_ response: HTTPResponse, to head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         guard let task = answering.take() else { return }
         task.cancel()
         answer(response, to: head, context, isLast: !head.isKeepAlive)
-        // Also ends a last connection whose client does not read the answer.
+        // The deadline also closes the connection if the client never reads its last response.
         expectRequest(context)
     }
 

@@ -4,23 +4,26 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 
-/// Asks servers over HTTP: one connection for each request, within bounds of size and time. Redirects are not followed.
+/// An HTTP client with size and time limits. It opens one connection per request and does not follow redirects.
 public struct HTTPClient: Sendable {
-    /// Whom the client believes, and what it shows; nil: whom the system believes.
+    /// The trusted authorities and the client's certificate; nil trusts the system's authorities.
     public var tls: TLSContext?
-    /// Of an answer's body.
+    /// The size limit for a response body.
     public var bodyByteCountMax = 1 << 20
-    /// For the request with its answer.
+    /// The time limit for a request and its response.
     public var milliseconds: Int64 = 10_000
-    /// Which numeric addresses may be connected to. Asked after the name was looked up, so that no name leads past it.
+    /// Whether the client may connect to a numeric address. Checked after name resolution, so that a host name cannot
+    /// bypass it.
     public var allows: @Sendable (_ address: String) -> Bool = { _ in true }
 
     public init(tls: TLSContext? = nil) { self.tls = tls }
 
+    /// Sends one request and returns the response.
+    ///
     /// - Parameters:
-    ///   - method: In capitals.
-    ///   - headers: Besides `host` and `content-length`.
-    /// - Throws: `HTTPClientFault`, `TLSFault`, or why no connection came about.
+    ///   - method: The method, in upper case.
+    ///   - headers: Headers other than `host` and `content-length`.
+    /// - Throws: `HTTPClientFault`, `TLSFault`, or the error from connecting.
     public func send(
         _ method: String, _ location: HTTPLocation, headers: [String: String] = [:], body: [UInt8] = []
     ) async throws -> HTTPResponse {
@@ -51,7 +54,7 @@ public struct HTTPClient: Sendable {
         return try await answer.futureResult.get()
     }
 
-    /// The body of a page that has to be there.
+    /// Returns the body of a GET response, and throws unless its status is 200.
     public func read(_ location: HTTPLocation) async throws -> [UInt8] {
         let answer = try await send("GET", location, headers: ["accept": "application/json"])
         guard answer.status == 200 else { throw HTTPClientFault.status(answer.status) }
@@ -61,7 +64,7 @@ public struct HTTPClient: Sendable {
 
 /// Why a server gave no answer that can be used.
 public enum HTTPClientFault: Error, Hashable, Sendable {
-    /// Redirects are not followed.
+    /// The status was not 200. Redirects are not followed.
     case status(Int)
     case tooLarge(byteCountMax: Int)
     case tooSlow(milliseconds: Int64)

@@ -4,7 +4,7 @@ internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
 
-/// What a client asked over HTTP.
+/// A request received over HTTP.
 public struct HTTPRequest: Hashable, Sendable {
     /// In capitals: `GET`, `HEAD`, `POST`.
     public var method: String
@@ -12,12 +12,12 @@ public struct HTTPRequest: Hashable, Sendable {
     public var path: String
     /// What follows `?`, undecoded; empty without one.
     public var query: String
-    /// By name in small letters; what came several times is joined by commas.
+    /// The headers by lowercase name. The values of a repeated header are joined with commas.
     public var headers: [String: String]
     public var body: [UInt8]
     /// Numeric address of the client.
     public var host: String
-    /// Of the client, when it showed one.
+    /// The client's certificate, if it presented one.
     public var certificate: PeerCertificate?
 
     public init(
@@ -34,13 +34,13 @@ public struct HTTPRequest: Hashable, Sendable {
     }
 }
 
-/// What is answered over HTTP.
+/// An HTTP response.
 public struct HTTPResponse: Hashable, Sendable {
     public var status: Int
     /// Empty where there is no body.
     public var contentType: String
     public var body: [UInt8]
-    /// Besides those of the body.
+    /// Headers other than `content-type`, `content-length` and `set-cookie`.
     public var headers: [String: String] = [:]
     /// Values of `set-cookie`.
     public var cookies: [String] = []
@@ -55,10 +55,10 @@ public struct HTTPResponse: Hashable, Sendable {
 }
 
 extension HTTPRequest {
-    /// The answer of a server whose `pages` can be read and nothing else.
+    /// Answers this request for a server that has only the read-only `pages`.
     ///
-    /// OPTIONS gets the status that GET gets: load balancers check with it whether a node is healthy.
-    /// - Parameter respond: Answers one of `pages`.
+    /// OPTIONS gets the same status as GET, because load balancers use it for health checks.
+    /// - Parameter respond: Answers a request for one of `pages`.
     public func read(_ pages: [String], _ respond: () async -> HTTPResponse) async -> HTTPResponse {
         guard pages.contains(path) else {
             return HTTPResponse(status: 404, text: "there are \(pages.joined(separator: ", "))\n")
@@ -79,7 +79,7 @@ public struct HTTPLimits: Hashable, Sendable {
     public var connectionCountMax = 128
     /// Time for a request to arrive whole, and for a connection to be kept open between requests.
     public var requestMilliseconds: Int64 = 10_000
-    /// Time for the handler; then 503 is answered.
+    /// The handler's time limit, after which the client gets 503.
     public var handlerMilliseconds: Int64 = 30_000
     public init() {}
 }
@@ -102,9 +102,9 @@ public final class HTTPListener: Sendable {
     /// Listens on `host` (empty: every address of the machine) and `port` (0: any free one).
     ///
     /// - Parameters:
-    ///   - tls: What the listener proves itself by; nil: bytes go as they are.
-    ///   - refuse: Answers what goes beyond the limits, and never comes to `respond`.
-    ///   - respond: May be called for several requests at once. Cancelled when its time is over or the client is gone.
+    ///   - tls: The listener's TLS context; nil for plaintext.
+    ///   - refuse: Makes the response for a request that exceeds a size or time limit.
+    ///   - respond: May be called for several requests at once. Cancelled when it times out or the client disconnects.
     public static func bind(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse = { status, reason in

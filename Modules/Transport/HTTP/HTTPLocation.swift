@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Where something is on the web: the parts of an `http` or `https` URL that a request needs.
+/// The parts of an `http` or `https` URL that a request needs.
 public struct HTTPLocation: Hashable, Sendable, CustomStringConvertible {
     public let usesTLS: Bool
     public let server: NetworkAddress
-    /// As it stands in the request, with the query.
+    /// The request target: the path and the query.
     public let path: String
 
-    /// nil for what is no such URL, and for one with a user or a password in it.
+    /// Returns nil unless `url` is an `http` or `https` URL without a user or password.
     public init?(_ url: String) {
         guard let end = url.firstRange(of: "://") else { return nil }
         switch url[..<end.lowerBound].lowercased() {

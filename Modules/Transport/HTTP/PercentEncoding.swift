@@ -5,7 +5,7 @@ extension [(String, String)] {
 }
 
 extension String {
-    /// With all but letters, digits and `-._~` as percent signs and digits.
+    /// The string with everything except ASCII letters, digits and `-._~` percent-encoded.
     package var formEncoded: String {
         utf8.map { byte in
             let character = Character(UnicodeScalar(byte))
@@ -14,7 +14,7 @@ extension String {
         }.joined()
     }
 
-    /// With each percent sign and its digits as the byte that they stand for; nil where the whole is no text then.
+    /// The string with its percent escapes decoded; nil if an escape is malformed or the result is not UTF-8.
     package var percentDecoded: String? {
         var bytes: [UInt8] = []
         var rest = utf8[...]

@@ -4,13 +4,13 @@ import Glibc
 internal import NIOCore
 internal import Primitives
 
-/// What carries the bytes of a channel. Only plaintext has a socket to write to past the channel.
+/// How a channel's bytes travel. Only a plaintext channel can be bypassed by writing to its socket directly.
 enum ByteCarrier {
     case plaintext(DirectSocket?)
-    /// - Parameter certificate: What the other end has shown, if anything.
+    /// - Parameter certificate: The peer's certificate, if it presented one.
     case encrypted(certificate: PeerCertificate?)
 
-    /// Of a channel that is active.
+    /// The channel must be active.
     init(of context: ChannelHandlerContext) {
         if let tls = try? context.pipeline.syncOperations.handler(type: TLSHandler.self) {
             self = .encrypted(certificate: tls.certificate)
@@ -20,14 +20,14 @@ enum ByteCarrier {
     }
 }
 
-/// The socket of a channel, written to without the channel.
+/// A channel's socket, for writes that bypass the channel.
 struct DirectSocket {
     /// The kernel's IOV_MAX: with more pieces than this a call is refused.
     private static let pieceCountMax = 1024
 
     private let handle: NIOBSDSocket.Handle
 
-    /// Asks the channel once: its answer takes a search for conformances, which costs as much as half a `sendmsg`.
+    /// Looks the socket up once, because the lookup searches conformances and costs half as much as a `sendmsg`.
     ///
     /// - Returns: nil for a channel without a socket.
     fileprivate init?(of context: ChannelHandlerContext) {
@@ -38,11 +38,11 @@ struct DirectSocket {
         self.handle = handle
     }
 
-    /// Gives the socket as much of `pieces` as it takes at once, from the memory that they lie in.
+    /// Sends as much of `pieces` as the socket takes without blocking, and without copying them first.
     ///
-    /// What it does not take is for the channel to send, which waits until it can. The channel must be active, or the number may
-    /// be another's. Nothing may wait in it already, or bytes would change places.
-    /// - Returns: how many bytes it took. 0 also for a socket that has failed, which the channel's own write finds out.
+    /// The caller sends the rest through the channel. The channel must be active, or the descriptor may have been
+    /// reused, and its queue must be empty, or bytes would be reordered.
+    /// - Returns: The number of bytes sent. A failed socket gives 0; the channel's own write then detects the failure.
     func send(_ pieces: [SharedBytes]) -> Int {
         let pieces = pieces.prefix(Self.pieceCountMax)
         return unsafe withUnsafeTemporaryAllocation(of: iovec.self, capacity: pieces.count) { vectors in

@@ -8,14 +8,14 @@ internal import Synchronization
     import Glibc
 #endif
 
-/// Finds the addresses of names: one lookup for each name at a time, shared by all who ask for it.
+/// Resolves host names, with at most one lookup per name at a time, shared by all callers.
 ///
-/// A lookup can take the system many seconds and cannot be given up, while clients try again every few. NIO's own resolver has
-/// one queue for each loop, in which a name that does not resolve holds up all others.
+/// A lookup can take many seconds and cannot be cancelled, while clients retry every few seconds. NIO's own resolver
+/// has one queue per loop, in which a name that does not resolve holds up all others.
 package final class NameLookups: Sendable {
     package static let shared = NameLookups(lookup: { name in try NameLookups.systemAddresses(of: name) })
 
-    /// As many names can be slow at once before others wait: more than a cluster has nodes that are gone.
+    /// One thread per slow lookup. There are more threads than a cluster is likely to have missing nodes.
     private static let threads: NIOThreadPool = {
         let threads = NIOThreadPool(numberOfThreads: 16)
         threads.start()
@@ -23,9 +23,10 @@ package final class NameLookups: Sendable {
     }()
 
     private let lookup: @Sendable (_ name: String) throws -> [SocketAddress]
-    /// Who waits for a name. Its entry is there as long as its lookup runs, even when nobody waits any more.
+    /// The resolvers waiting for each name. An entry stays while its lookup runs, even if no resolver is left.
     private let waiting = Mutex<[String: [NameResolver]]>([:])
-    /// What came when nobody waited any more. An attempt to connect may end before a slow lookup does, and the next one needs it.
+    /// Results that arrived after all resolvers had given up. A connection attempt may end before a slow lookup does,
+    /// and the next attempt needs the result.
     private let late = Mutex<[String: (addresses: [SocketAddress], at: NIODeadline)]>([:])
     private static let lateness = TimeAmount.seconds(30)
 
@@ -54,7 +55,7 @@ package final class NameLookups: Sendable {
         if !isRunning { Self.threads.submit { [self] _ in run(name) } }
     }
 
-    /// Tells `resolver` no more.
+    /// Stops `resolver` from waiting for `name`.
     func forget(_ resolver: NameResolver, of name: String) {
         waiting.withLock { waiting in
             guard let resolvers = waiting[name] else { return }
@@ -95,14 +96,14 @@ package final class NameLookups: Sendable {
     }
 }
 
-/// The system knows no address of a name, or could not ask.
+/// A name that the system could not resolve.
 private struct UnknownName: Error {
     let name: String
     /// As `getaddrinfo` returned it.
     let status: Int32
 }
 
-/// What one attempt to connect asks for addresses.
+/// The resolver for one connection attempt.
 final class NameResolver: Resolver, Sendable {
     private let name: String
     private let lookups: NameLookups
@@ -110,8 +111,9 @@ final class NameResolver: Resolver, Sendable {
     private let allows: @Sendable (_ address: String) -> Bool
 
     /// - Parameters:
-    ///   - eventLoop: That of the attempt.
-    ///   - allows: Which numeric addresses the attempt may use. It fails with `.forbiddenAddress` when there are others only.
+    ///   - eventLoop: The loop of the connection attempt.
+    ///   - allows: Whether the attempt may use a numeric address. If it may use none of the name's addresses, it fails
+    ///     with `.forbiddenAddress`.
     init(
         _ name: String, _ lookups: NameLookups, on eventLoop: any EventLoop,
         allows: @escaping @Sendable (_ address: String) -> Bool = { _ in true }
@@ -142,7 +144,7 @@ final class NameResolver: Resolver, Sendable {
         addresses(.inet, port: port)
     }
 
-    /// The attempt is over. Its loop may be gone before the lookup is.
+    /// Called when the attempt ends. Its loop may shut down before the lookup finishes.
     func cancelQueries() {
         lookups.forget(self, of: name)
         found.fail(CancellationError())

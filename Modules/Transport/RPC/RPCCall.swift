@@ -4,22 +4,22 @@ public import ClusterSecurity
 public import Primitives
 public import WireProtocol
 
-/// One call at the server: who asks what, until when, and the ways to answer.
+/// The server's side of one call: the caller, the request, the deadline and the ways to answer.
 ///
-/// The answer may come later and from any thread. Exactly one of `respond` and `fail` ends the call; either is ignored when
-/// nobody waits any more.
+/// The handler may answer later and from any thread. Exactly one of `respond` and `fail` ends the call; both are
+/// ignored once the call has been abandoned.
 public final class RPCCall: @unchecked Sendable {
     // Proof of @unchecked: the `let`s are immutable; the rest is touched on `loop` only, which each entry checks.
 
     /// What happens to a call while it is open.
     public enum Event: Sendable {
-        /// An item came. Tell `taken(cost)` when it is out of memory.
+        /// An item arrived. Call `taken(cost)` once it has been released from memory.
         case item(Payload, cost: Int)
         /// No more items will come.
         case end
-        /// The server is stopping. A call without an end of its own is to be answered now.
+        /// The server is stopping. The handler must now answer a call that would otherwise never end.
         case stopping
-        /// Nobody waits for the answer any more: cancelled, deadline passed, connection lost. Nothing follows.
+        /// The call was cancelled, passed its deadline or lost its connection. No event follows.
         case abandoned(RPCError)
     }
 
@@ -27,11 +27,11 @@ public final class RPCCall: @unchecked Sendable {
     public let loop: ShardLoop
     public let method: MethodID
     public let request: Payload
-    /// Who asks, as its hello said.
+    /// The caller's hello, which is not authenticated.
     public let peer: Hello
-    /// Who asks, as far as that is proved.
+    /// The caller's identity, as far as it is authenticated.
     public let client: ClientIdentity
-    /// What both ends speak.
+    /// The feature level that both ends support.
     public let featureLevel: FeatureLevel
     /// When the caller stops waiting; `distantFuture` for never.
     public let deadline: Instant
@@ -40,7 +40,7 @@ public final class RPCCall: @unchecked Sendable {
     private let link: RPCLink
     private weak var server: RPCServerLink?
     private var onEvent: ((Event) -> Void)?
-    /// An item that waits for credit, and whom to tell.
+    /// An item that waits for credit, and its completion callback.
     private var waiting: (item: Payload, done: (RPCError?) -> Void)?
     private var isOver = false
 
@@ -60,10 +60,10 @@ public final class RPCCall: @unchecked Sendable {
         self.server = server
     }
 
-    /// The end of the connection that is ours, and the caller's; nil once it is closed. On `loop`.
+    /// The addresses of this end and of the caller; nil once the connection is closed. Read them on `loop`.
     public var localAddress: NetworkAddress? { link.localAddress }
     public var peerAddress: NetworkAddress? { link.peerAddress }
-    /// Whether the connection is. On `loop`.
+    /// Whether the connection uses TLS. Read it on `loop`.
     public var isEncrypted: Bool { link.isEncrypted }
 
     /// The login that is under way on the connection. On `loop`.
@@ -72,20 +72,21 @@ public final class RPCCall: @unchecked Sendable {
         set { server?.exchange = newValue }
     }
 
-    /// The caller has proved who it is: so it is for the calls that follow on the connection. On `loop`.
+    /// Records that the caller has authenticated, for all later calls on the connection. Call it on `loop`.
     ///
-    /// - Parameter milliseconds: How long that holds, then the connection ends and the caller has to log in again; nil: for ever.
+    /// - Parameter milliseconds: How long the login lasts; nil means forever. After that the connection closes and the
+    ///   caller must log in again.
     public func loggedIn(as user: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
         server?.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
     }
 
-    /// Registers for what happens. Set it in the handler, before it returns; called on `loop`.
+    /// Sets the observer of the call's events, which runs on `loop`. The handler must set it before it returns.
     public func observe(_ body: @escaping (Event) -> Void) {
         loop.preconditionCurrent()
         onEvent = body
     }
 
-    /// Tells that items worth `cost` left memory. Callable from anywhere.
+    /// Reports that items worth `cost` have been released, so the caller may send more. Callable from anywhere.
     public func taken(_ cost: Int) {
         onLoop { call in call.link.command { $0.taken(cost, on: call.id) } }
     }
@@ -101,12 +102,12 @@ public final class RPCCall: @unchecked Sendable {
         }
     }
 
-    /// Answers. Callable from anywhere.
+    /// Ends the call with a response. Callable from anywhere.
     public func respond(_ response: Payload) {
         answer { $0.respond(response, on: $1) }
     }
 
-    /// Refuses. Callable from anywhere.
+    /// Ends the call with an error. Callable from anywhere.
     public func fail(_ error: RPCError) {
         answer { $0.fail(error, on: $1) }
     }
@@ -136,7 +137,7 @@ public final class RPCCall: @unchecked Sendable {
         onEvent = nil
     }
 
-    /// Tells who waits for credit that it will not come.
+    /// Fails a pending `send` that is waiting for credit.
     private func releaseSender(_ error: RPCError) {
         guard let (_, done) = waiting else { return }
         waiting = nil
@@ -172,7 +173,7 @@ public final class RPCCall: @unchecked Sendable {
 }
 
 extension RPCLink {
-    /// `perform` for what cannot fail.
+    /// Like `perform`, for an operation that cannot fail.
     func command(_ body: (inout RPCConnection) -> Void) {
         do throws(RPCError) {
             try perform { connection throws(RPCError) in body(&connection) }

@@ -6,19 +6,19 @@ internal import NIOPosix
 internal import Primitives
 public import WireProtocol
 
-/// Calls the methods of one node over one connection, made at the first call and again whenever it was lost.
+/// Calls the methods of one node over one connection, which it opens at the first call and reopens when lost.
 ///
-/// Calls of all tasks share the connection. An error says whether the same call may succeed later (`isRetryable`); the
-/// client itself never sends a call twice, since only the caller knows what happens when it is done twice.
+/// Calls from all tasks share the connection. An error says whether the call may succeed later (`isRetryable`). The
+/// client never retries by itself, because only the caller knows whether a call is safe to repeat.
 public final class RPCClient: @unchecked Sendable {
     // Proof of @unchecked: `state` is touched on `loop` only, where every public method hops first.
 
-    /// What `deadlineMilliseconds` is when a call does not say.
+    /// The default for a call's `deadlineMilliseconds`.
     public static let callMillisecondsDefault: Int64 = 30_000
 
     public let address: NetworkAddress
     let loop: ShardLoop
-    /// Those of the loop.
+    /// The credentials of the client's loop.
     var credentials: RPCCredentials { loop.credentials }
     private let hello: Hello
     private let limits: RPCLimits
@@ -34,11 +34,11 @@ public final class RPCClient: @unchecked Sendable {
         case closed
     }
 
-    /// Connects to nothing yet.
+    /// Creates a client without connecting yet.
     ///
     /// - Parameters:
-    ///   - hello: Who asks and whom it wants to reach.
-    ///   - connectMilliseconds: How long TCP may take, so that a call fails early and says why.
+    ///   - hello: Identifies the caller and the node that it wants to reach.
+    ///   - connectMilliseconds: The time limit for the TCP connection, so that a call fails early and says why.
     public convenience init(
         address: NetworkAddress, hello: Hello = .client(), limits: RPCLimits = RPCLimits(),
         connectMilliseconds: Int64 = 5_000, loop: ShardLoop
@@ -48,7 +48,7 @@ public final class RPCClient: @unchecked Sendable {
             names: .shared)
     }
 
-    /// Connects to nothing yet; tests bring names of their own.
+    /// Like the public initializer, but lets tests supply their own name lookups.
     package init(
         address: NetworkAddress, hello: Hello = .client(), limits: RPCLimits = RPCLimits(),
         connectMilliseconds: Int64 = 5_000, loop: ShardLoop, names: NameLookups
@@ -61,7 +61,7 @@ public final class RPCClient: @unchecked Sendable {
         self.names = names
     }
 
-    /// A client that nobody holds closes its connection; open calls hold it.
+    /// Closes the connection. Open calls keep the client alive, so there are none at this point.
     deinit {
         switch state {
         case .connecting(let link, _), .connected(let link): loop.execute { link.close {} }
@@ -69,11 +69,11 @@ public final class RPCClient: @unchecked Sendable {
         }
     }
 
-    /// One request, one response.
+    /// Sends one request and waits for its response.
     ///
-    /// Cancelling the task gives the call up and throws `.cancelled`.
-    /// - Throws: what the node answered, `.deadlineExceeded`, `.connectionRefused`, `.unreachable`, `.connectionLost`, or
-    ///   why the handshake was refused.
+    /// Cancelling the task cancels the call and throws `.cancelled`.
+    /// - Throws: The node's error, `.deadlineExceeded`, `.connectionRefused`, `.unreachable`, `.connectionLost`, or the
+    ///   reason why the handshake was refused.
     public func call<Request, Response>(
         _ method: UnaryMethod<Request, Response>, _ request: Request,
         deadlineMilliseconds: Int64 = callMillisecondsDefault
@@ -81,9 +81,9 @@ public final class RPCClient: @unchecked Sendable {
         try await open(method, request, deadlineMilliseconds: deadlineMilliseconds).response()
     }
 
-    /// Opens a call with items. Returns at once: what goes wrong is thrown by reading, sending or `response`.
+    /// Opens a streaming call and returns at once. Errors are thrown later, by reading, sending or `response`.
     ///
-    /// - Parameter deadlineMilliseconds: For the whole call; nil has no deadline.
+    /// - Parameter deadlineMilliseconds: The time limit for the whole call; nil means none.
     public func open<Request, Response, ClientItem, ServerItem>(
         _ method: Method<Request, Response, ClientItem, ServerItem>, _ request: Request,
         deadlineMilliseconds: Int64? = nil
@@ -139,7 +139,7 @@ public final class RPCClient: @unchecked Sendable {
             .assumeIsolated()
             .whenComplete { [address] result in
                 switch result {
-                // The other end has as long as a hello may take, TLS included.
+                // Start the handshake timeout, which covers TLS too.
                 case .success: link.link.armTimer()
                 case .failure(let error): link.fail(RPCError(connecting: error, to: address))
                 }
@@ -209,13 +209,12 @@ final class RPCClientLink: RPCLinkOwner, Equatable, @unchecked Sendable {
         }
     }
 
-    /// Gives a call up.
     func cancel(_ id: StreamID) {
         guard calls.removeValue(forKey: id) != nil else { return }
         link.command { $0.cancel(id) }
     }
 
-    /// No connection came about: none will end and let go of this link.
+    /// Reports a failed connection attempt and releases the link, since no channel will close and do that.
     func fail(_ error: RPCError) {
         client?.linkDidClose(self, error)
         link.release()
@@ -225,11 +224,11 @@ final class RPCClientLink: RPCLinkOwner, Equatable, @unchecked Sendable {
         link.close(done)
     }
 
-    // MARK: Who is who
+    // MARK: Authentication
 
-    /// Nodes speak to nodes only. Then the client logs in, before the calls that wait.
+    /// Checks that the peer of a node is a node of the same cluster, then logs in before the waiting calls start.
     private func introduce(to peer: Hello) {
-        // A node that refuses this client says so right behind its hello; `closed` tells why.
+        // A node that refuses this client does so right after its hello, and the `closed` event carries the reason.
         guard let client, link.isUsable else { return }
         do throws(RPCError) {
             if let tls = client.credentials.tls, let own = tls.certificate?.node,

@@ -40,7 +40,7 @@ extension Payload {
     }
 }
 
-/// Gives a call up when nobody can ask for its answer any more.
+/// Cancels a call once its stream and all readers of its items have been dropped.
 final class RPCCallOwner: Sendable {
     let call: RPCClientCall
 
@@ -69,11 +69,11 @@ final class RPCClientCall: @unchecked Sendable {
     private var timer: ShardTimer?
     private var link: RPCClientLink?
     private var id = StreamID.connection
-    /// Asked for before the call was sent.
+    /// Whether `finish` has been called, possibly before the call was sent.
     private var isFinished = false
-    /// An item that waits for the connection or for credit, and whom to tell.
+    /// An item that waits for the connection or for credit, and its completion callback.
     private var waiting: (item: Payload, done: (RPCError?) -> Void)?
-    /// Gets items and the end instead of the inbox and whoever waits for the response.
+    /// If set, receives the items and the result instead of `inbox` and `response()`.
     private var observer: ((RPCRawStream.Event) -> Void)?
 
     init(
@@ -121,7 +121,7 @@ final class RPCClientCall: @unchecked Sendable {
         }
     }
 
-    /// Says no more to the observer of a call that is given up.
+    /// Drops the observer, so that a cancelled call reports no more events.
     func forgetObserver() {
         loop.preconditionCurrent()
         observer = nil
@@ -142,7 +142,7 @@ final class RPCClientCall: @unchecked Sendable {
 
     // MARK: On the loop
 
-    /// While it waits for a connection; afterwards the connection keeps the deadline.
+    /// Enforces the deadline while the call waits for a connection. After that, the connection enforces it.
     func failAtDeadline() {
         guard deadline != .distantFuture else { return }
         timer = loop.schedule(at: deadline) { [weak self] in

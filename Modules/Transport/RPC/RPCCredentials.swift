@@ -2,11 +2,11 @@
 
 public import ClusterSecurity
 
-/// What the RPC connections that a process begins prove themselves by.
+/// The credentials for the outgoing RPC connections of a process.
 public struct RPCCredentials: Sendable {
     /// nil: plaintext.
     public var tls: TLSContext?
-    /// Of a client that shows no certificate. With OAUTHBEARER the password is a token.
+    /// The SASL login of a client without a certificate. With OAUTHBEARER the password is a token.
     public var login: (user: String, password: String, mechanism: SaslMechanism)?
 
     public init(tls: TLSContext? = nil, login: (user: String, password: String, mechanism: SaslMechanism)? = nil) {

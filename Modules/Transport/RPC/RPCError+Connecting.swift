@@ -9,7 +9,7 @@ internal import WireProtocol
 #endif
 
 extension RPCError {
-    /// Why no connection came about, in words that lead somewhere.
+    /// Describes a failure to connect, with a remedy.
     init(connecting error: any Error, to address: NetworkAddress) {
         switch Self.errno(of: error) {
         case ECONNREFUSED:
@@ -25,7 +25,7 @@ extension RPCError {
         }
     }
 
-    /// Whether nobody listens at any address of the node.
+    /// Whether every address of the node refused the connection.
     static func isRefusal(_ error: any Error) -> Bool {
         guard let error = error as? NIOConnectionError else { return errno(of: error) == ECONNREFUSED }
         return !error.connectionErrors.isEmpty
@@ -41,7 +41,7 @@ extension RPCError {
         return "\(address) did not answer"
     }
 
-    /// Of all addresses that a name resolved to, the refusal of one says most.
+    /// The `errno` of a failed connect. If a name has several addresses, a refusal is preferred as most informative.
     private static func errno(of error: any Error) -> CInt? {
         if let error = error as? IOError { return error.errnoCode }
         guard let error = error as? NIOConnectionError else { return nil }

@@ -11,16 +11,16 @@ public struct RPCItem<Content: Message>: Sendable {
     public let attachment: SharedBytes
 }
 
-/// The items that the other end sends, in order. Ends when that end has said so; throws when the call is over.
+/// The items that the peer sends, in order. The sequence ends when the peer finishes, and throws if the call fails.
 ///
-/// What is not read yet waits in memory, at most the credit of a stream and one frame; reading grants more. One reader at a
-/// time.
+/// Unread items wait in memory, up to the stream's credit plus one frame; reading grants more credit. Only one task may
+/// read at a time.
 public struct RPCItems<Content: Message>: AsyncSequence, Sendable {
     public typealias Element = RPCItem<Content>
     public typealias Failure = RPCError
 
     private let inbox: RPCInbox
-    /// Keeps the call open as long as somebody may read.
+    /// Keeps the call open as long as its items can be read.
     private let owner: RPCCallOwner?
 
     init(_ inbox: RPCInbox, keeping owner: RPCCallOwner? = nil) {
@@ -55,7 +55,7 @@ final class RPCInbox: Sendable {
         var items: [(payload: Payload, cost: Int)] = []
         /// Index of the next item: taking from the front of an array would move the rest each time.
         var head = 0
-        /// Read and not yet granted back; told in one go, since each telling is a hop to the loop.
+        /// The cost of items read but not yet granted back. Grants are batched, because each is a hop to the loop.
         var takenCost = 0
         var end: Result<Void, RPCError>?
         var reader: CheckedContinuation<Result<Payload?, RPCError>, Never>?
@@ -83,7 +83,7 @@ final class RPCInbox: Sendable {
         reader?.resume(returning: .success(payload))
     }
 
-    /// No more items come. The first end counts; items that are there are read before it.
+    /// Ends the sequence after the items already queued. Only the first call has an effect.
     func finish(_ result: Result<Void, RPCError>) {
         let reader: CheckedContinuation<Result<Payload?, RPCError>, Never>? = state.withLock { state in
             guard state.end == nil else { return nil }
@@ -132,7 +132,7 @@ extension RPCInbox.State {
         return payload
     }
 
-    /// What to grant now. A reader that waits grants all; one that has more to read only what is worth a hop.
+    /// The credit to grant now: all of it if the reader is about to wait, otherwise only enough to be worth a hop.
     fileprivate mutating func takeGrant(ifWorthAHop isPicky: Bool) -> Int {
         guard !isPicky || takenCost >= RPCInbox.grantByteCount else { return 0 }
         defer { takenCost = 0 }
@@ -144,7 +144,7 @@ extension RPCInbox.State {
 public struct RPCItemWriter<Content: Message>: Sendable {
     private let sendPayload: @Sendable (Payload, @escaping @Sendable (RPCError?) -> Void) -> Void
 
-    /// Ends a wait for credit that nobody waits for any more.
+    /// Ends the call when a task that waits for credit is cancelled.
     private let giveUp: @Sendable () -> Void
 
     init(_ call: RPCCall) {

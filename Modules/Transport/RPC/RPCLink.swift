@@ -11,8 +11,8 @@ protocol RPCLinkOwner: AnyObject {
 
 /// Drives one `RPCConnection` with a socket and a clock.
 ///
-/// Everything happens on the loop. Events are handed out one by one; what handlers do meanwhile is carried out at once but
-/// written to the socket in one piece at the end.
+/// Everything runs on the loop. Events are dispatched one by one. What handlers do in response takes effect at once,
+/// but reaches the socket in a single write at the end.
 final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
     // Proof of @unchecked: every stored property that changes is touched on `loop` only, which each entry checks.
     typealias InboundIn = ByteBuffer
@@ -20,14 +20,14 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
 
     let loop: ShardLoop
     private(set) var connection: RPCConnection
-    /// The owner keeps the link and the channel keeps it too; it lets go of the owner when it closes.
+    /// The owner and the channel both retain the link. The link releases the owner when it closes.
     private var owner: (any RPCLinkOwner)?
-    /// In each channel that this handler is in: where a name has several addresses, NIO tries the next before the last has
-    /// failed.
+    /// One context per connection attempt: if a name has several addresses, NIO tries the next before the previous one
+    /// has failed.
     private var attempts: [ChannelHandlerContext] = []
-    /// In the channel that came up, which is the connection.
+    /// The context of the attempt that succeeded.
     private var context: ChannelHandlerContext?
-    /// Of that channel, valid while it is active.
+    /// The carrier of the connected channel, valid while the channel is active.
     private var carrier: ByteCarrier?
     private var isDispatching = false
     private var isFlushScheduled = false
@@ -51,7 +51,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
     /// Address and port of the other end, while the socket is open.
     var peerAddress: NetworkAddress? { context?.channel.remoteAddress.flatMap { NetworkAddress($0) } }
 
-    /// What the other end has shown, if anything.
+    /// The peer's certificate, if it presented one.
     var certificate: PeerCertificate? {
         if case .encrypted(let certificate) = carrier { certificate } else { nil }
     }
@@ -117,7 +117,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
             connection.end(RPCError(.untrusted, "\(fault)", remedy: "Compare the certificates of both ends."))
             dispatchEvents()
         }
-        // The socket failed: whatever it was, the connection is lost and `channelInactive` says so to everyone.
+        // Any socket error loses the connection, and `channelInactive` reports that to the owner.
         context.close(promise: nil)
     }
 
@@ -141,7 +141,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         }
     }
 
-    /// One write for everything that is said before the loop gets to it.
+    /// Schedules one write for all output produced until the loop runs it.
     private func scheduleFlush() {
         guard !isFlushScheduled, connection.unflushedByteCount > 0 || connection.isClosed else { return }
         isFlushScheduled = true
@@ -163,7 +163,8 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
             if sentByteCount < byteCount { queue(output, from: sentByteCount, byteCount - sentByteCount, context) }
             if sentByteCount > 0 { flushed(sentByteCount) }
         }
-        // What the channel still has goes first where this end leaves; whoever leaves cuts off a peer that does not read.
+        // If this end is leaving, queued bytes are sent before the close. The code that asked to leave must cut off a
+        // peer that does not read them.
         if connection.isClosed, queuedByteCount == 0 || !connection.isLeaving { context.close(promise: nil) }
     }
 
@@ -193,7 +194,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
 
     // MARK: Time
 
-    /// One timer at a time, re-armed when it rings: deadlines mostly move away, and a timer that rings early is cheap.
+    /// Keeps one timer, re-armed when it fires: deadlines mostly move later, and an early wakeup is cheap.
     func armTimer() {
         let deadline = connection.nextWakeup
         guard deadline != .distantFuture, deadline < timerDeadline || timer?.isPending != true else { return }
@@ -219,7 +220,7 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
 }
 
 extension ByteBuffer {
-    /// The readable bytes, shared where the memory is mostly theirs, copied where a small read sits in a large buffer.
+    /// The readable bytes: shared if they fill at least a quarter of the buffer, otherwise copied.
     var sharedBytes: SharedBytes {
         guard readableBytes * 4 >= storageCapacity else {
             return unsafe withUnsafeReadableBytes { source in
@@ -227,8 +228,8 @@ extension ByteBuffer {
             }
         }
         return unsafe withUnsafeReadableBytesWithStorageManagement { bytes, storage in
-            // Proof: the storage object owns the memory and is retained; NIO writes to a storage only while nobody else
-            // holds it and takes a new one otherwise.
+            // Proof: the storage object owns the memory and is retained. NIO writes to a storage only while it holds
+            // the sole reference, and allocates a new one otherwise.
             unsafe SharedBytes(base: bytes.baseAddress, count: bytes.count, owner: storage.takeUnretainedValue())
         }
     }

@@ -4,7 +4,7 @@ internal import ClusterSecurity
 internal import Primitives
 internal import WireProtocol
 
-/// What either end of a SCRAM exchange adds, so that no exchange can be repeated.
+/// The random value that each end adds to a SCRAM exchange to prevent replay.
 public enum SaslNonce {
     /// Text of 192 random bits from the system.
     public static func make() -> String {
@@ -14,7 +14,7 @@ public enum SaslNonce {
 
 /// The client's side of `Admin.authenticate`.
 struct RPCLogin {
-    /// What the client says next.
+    /// The next request to send.
     private(set) var request: Admin.AuthenticateRequest
     private var scram: ScramClient?
 
@@ -30,9 +30,9 @@ struct RPCLogin {
         request = .with { ($0.mechanism, $0.message) = (mechanism.rawValue, SharedBytes(first)) }
     }
 
-    /// Takes the node's answer.
+    /// Processes the node's response.
     ///
-    /// - Returns: Whether both ends have proved themselves; else `request` is to be sent.
+    /// - Returns: Whether the login is complete. If not, the caller must send `request`.
     mutating func receive(_ response: Admin.AuthenticateResponse) throws(RPCError) -> Bool {
         do throws(ScramClient.Fault) {
             guard response.isComplete else {

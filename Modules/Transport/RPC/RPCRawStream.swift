@@ -3,9 +3,9 @@
 internal import Primitives
 public import WireProtocol
 
-/// An open call at the client for what is hot: plain calls and callbacks on the loop of the client, no task.
+/// The client's side of a call on the hot path: it uses callbacks on the client's loop and no task.
 ///
-/// Every method is called on that loop. Dropping the stream does not end the call: `cancel` does.
+/// Call every method on that loop. Dropping the stream does not end the call; `cancel` does.
 public final class RPCRawStream {
     /// What happens to the call, in order.
     public enum Event: Sendable {
@@ -22,7 +22,7 @@ public final class RPCRawStream {
     /// Whether the call has neither been answered nor failed nor been given up.
     public var isOpen: Bool { !call.isOver }
 
-    /// Tells that items worth `cost` left memory, so that the node may send more.
+    /// Reports that items worth `cost` have been released, so the node may send more.
     public func taken(_ cost: Int) { call.taken(cost) }
 
     /// Sends an item; what is sent before the connection is made waits for it.
@@ -35,7 +35,7 @@ public final class RPCRawStream {
     /// Says that no more items will come.
     public func finish() { call.finish() }
 
-    /// Gives the call up. Its observer hears no more; a `send` that waits is told.
+    /// Cancels the call. The observer gets no more events, and a pending `send` completes with an error.
     public func cancel() {
         call.forgetObserver()
         call.cancel()

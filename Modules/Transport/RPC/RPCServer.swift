@@ -31,12 +31,12 @@ public final class RPCServer: Sendable {
     /// Listens on `host` (empty: every address of the machine) and `port` (0: any free one).
     ///
     /// - Parameters:
-    ///   - hello: Who this node is: `Hello.node(…)`.
-    ///   - roles: Which roles it answers to; empty means the one in `hello`.
-    ///   - catalogue: Every method of the cluster. One without a handler is answered `.notSupported`; one outside the
-    ///     catalogue ends the connection. The methods of `service` always belong to it.
-    ///   - security: How callers prove who they are.
-    ///   - connectionLimits: nil: those of `ConnectionLimits.rpc`.
+    ///   - hello: This node's identity, from `Hello.node(…)`.
+    ///   - roles: The roles that this node serves; empty means the one in `hello`.
+    ///   - catalogue: Every method of the cluster. A method without a handler is answered `.notSupported`; one outside
+    ///     the catalogue ends the connection. The methods of `service` are always included.
+    ///   - security: How callers authenticate.
+    ///   - connectionLimits: The default is `ConnectionLimits.rpc`.
     public static func bind(
         host: String, port: Int, group: ShardLoopGroup, hello: Hello, roles: [NodeRole] = [], service: RPCService,
         catalogue: [MethodDescriptor] = Admin.methods, security: RPCServerSecurity = RPCServerSecurity(),
@@ -71,8 +71,8 @@ public final class RPCServer: Sendable {
     /// Connections open now. Callable from anywhere.
     public var connectionCount: Int { ledger.openCount }
 
-    /// Accepts no more, tells callers to go elsewhere, waits for open calls, and cuts what is left after `milliseconds`.
-    /// Returns when no connection is open.
+    /// Stops accepting, tells callers to go elsewhere, waits for open calls, and closes the connections that are left
+    /// after `milliseconds`. Returns when no connection is open.
     public func drain(withinMilliseconds milliseconds: Int64, reason: String = "the node is stopping") async {
         await withCheckedContinuation { done in
             channel.close(promise: nil)
@@ -96,11 +96,11 @@ public final class RPCServer: Sendable {
 }
 
 extension ConnectionLimits {
-    /// Those of an RPC port, where one connection may fill tens of MiB with requests.
+    /// The limits of an RPC port, where one connection may hold tens of MiB of requests.
     ///
-    /// An address gets what a cluster of 13 nodes on one machine needs, up to three connections from each shard of each, and
-    /// 200 for tools and clients.
-    /// - Parameter shardCount: How many shards this node has; the others are taken to have as many.
+    /// The limit per address fits a cluster of 13 nodes on one machine, with up to three connections from each shard,
+    /// plus 200 for tools and clients.
+    /// - Parameter shardCount: This node's shard count; other nodes are assumed to have the same.
     public static func rpc(shardCount: Int) -> ConnectionLimits {
         var limits = ConnectionLimits()
         limits.connectionCountPerAddressMax = 200 + 40 * shardCount
@@ -117,7 +117,7 @@ extension ServerBootstrap {
 }
 
 extension RecvByteBufferAllocator where Self == AdaptiveRecvByteBufferAllocator {
-    /// Grows to 256 KiB while a peer streams, shrinks while it only talks.
+    /// Grows to 256 KiB while a peer streams data, and shrinks while it sends small messages.
     static var rpc: AdaptiveRecvByteBufferAllocator {
         AdaptiveRecvByteBufferAllocator(minimum: 2 << 10, initial: 8 << 10, maximum: 256 << 10)
     }

@@ -4,16 +4,16 @@ internal import ClusterSecurity
 internal import Primitives
 internal import WireProtocol
 
-/// One connection at the server: who calls, and the calls that are open.
+/// The server's side of one connection: the caller's identity and the open calls.
 final class RPCServerLink: RPCLinkOwner {
-    /// How long a caller may take to prove who it is, where it has to.
+    /// The time that a caller has to log in, if authentication is required.
     private static let loginMilliseconds: Int64 = 10_000
 
     private let service: RPCService
     private let security: RPCServerSecurity
     weak var link: RPCLink?
     private var calls: [StreamID: RPCCall] = [:]
-    /// Who calls, as far as that is proved.
+    /// The caller's identity, as far as it is authenticated.
     private var client: ClientIdentity
     /// The login that is under way.
     var exchange: SaslServer?
@@ -39,7 +39,7 @@ final class RPCServerLink: RPCLinkOwner {
         }
     }
 
-    /// Takes no new calls, and has those end that would go on for ever.
+    /// Refuses new calls, and asks the handlers of open-ended calls to finish.
     func leave(reason: String) {
         link?.command { $0.leave(reason: reason) }
         for call in calls.values { call.serverIsStopping() }
@@ -47,7 +47,7 @@ final class RPCServerLink: RPCLinkOwner {
 
     func forget(_ call: RPCCall) { calls[call.streamID] = nil }
 
-    // MARK: Who calls
+    // MARK: Authentication
 
     private func identify(_ peer: Hello, on link: RPCLink) {
         do throws(RPCError) {

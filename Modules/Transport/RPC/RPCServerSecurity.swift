@@ -3,16 +3,16 @@
 public import ClusterSecurity
 internal import WireProtocol
 
-/// How the callers of an RPC port prove who they are.
+/// How the callers of an RPC port authenticate.
 public struct RPCServerSecurity: Sendable {
     /// nil: plaintext.
     let tls: TLSContext?
-    /// Nothing but TLS is served, and nobody who does not prove who it is: nodes by a certificate of the cluster. Until then
-    /// a caller is a node if it says so.
+    /// Whether TLS and authentication are mandatory. If so, a node must present a certificate of the cluster; if not, a
+    /// caller without a certificate is a node if its hello says so.
     let isRequired: Bool
     private let mapping: PrincipalMapping
 
-    /// - Parameter mapping: Makes users of the names in certificates.
+    /// - Parameter mapping: Maps the names in certificates to principals.
     public init(tls: TLSContext? = nil, isRequired: Bool = false, mapping: PrincipalMapping = .wholeNames) {
         precondition(tls != nil || !isRequired, "TLS is required and there is none")
         self.tls = tls
@@ -20,7 +20,7 @@ public struct RPCServerSecurity: Sendable {
         self.mapping = mapping
     }
 
-    /// Who calls, by what it has shown so far.
+    /// The caller's identity according to its hello and its certificate.
     func identity(
         of peer: Hello, at host: String, showing certificate: PeerCertificate?
     ) throws(RPCError) -> ClientIdentity {
@@ -39,7 +39,7 @@ public struct RPCServerSecurity: Sendable {
         return client
     }
 
-    /// Why a caller may not use a method; nil: it may, as far as this port decides.
+    /// The error for a caller that may not use `method`; nil if this port allows the call.
     func refusal(of method: MethodDescriptor, to client: ClientIdentity) -> RPCError? {
         guard isRequired, client.node == nil, method.id != Admin.authenticate.id else { return nil }
         if method.isForNodes {
@@ -54,9 +54,9 @@ public struct RPCServerSecurity: Sendable {
 }
 
 extension TLSContext {
-    /// What the other end is in the cluster of this one's certificate; nil for what is no node of it.
+    /// The peer's role in the cluster that this context's certificate names; nil if it is not a node of that cluster.
     ///
-    /// - Throws: `.untrusted` for a node that says it is something else.
+    /// - Throws: `.untrusted` if the role in the peer's hello differs from the role in its certificate.
     func role(of peer: Hello, showing certificate: PeerCertificate?) throws(RPCError) -> ClientIdentity.NodeRole? {
         guard let node = certificate?.node, node.cluster == self.certificate?.node?.cluster else { return nil }
         guard node.role == ClientIdentity.NodeRole(peer.role) else {

@@ -5,13 +5,13 @@ public import Primitives
 import Synchronization
 public import WireProtocol
 
-/// Who asks and how long they wait, for an `async` handler.
+/// The caller and the deadline of a call, for an `async` handler.
 public struct RPCContext: Sendable {
-    /// Who asks, as its hello said.
+    /// The caller's hello, which is not authenticated.
     public let peer: Hello
-    /// Who asks, as far as that is proved.
+    /// The caller's identity, as far as it is authenticated.
     public let client: ClientIdentity
-    /// What both ends speak.
+    /// The feature level that both ends support.
     public let featureLevel: FeatureLevel
     /// When the caller stops waiting; pass it on to whatever the handler waits for.
     public let deadline: Instant
@@ -24,12 +24,12 @@ public struct RPCContext: Sendable {
     }
 }
 
-/// The task of an `async` handler. The call owns it: it is cancelled when nobody waits for the answer any more.
+/// The task of an `async` handler. The call owns it and cancels it when the call is abandoned.
 enum RPCServerTask {
-    /// Tasks that may run for the connections of one loop.
+    /// The most handler tasks for the connections of one loop.
     ///
-    /// Those of calls that were given up count until they end: a connection's own limit forgets such a call at once, and
-    /// callers could give up faster than handlers notice.
+    /// The task of an abandoned call counts until it ends. A connection's own limit forgets such a call at once, so
+    /// callers could otherwise abandon calls faster than handlers notice.
     private static let countMax = 1_000
 
     static func run<Response: Message>(

@@ -4,11 +4,11 @@ public import ClusterSecurity
 internal import Primitives
 public import WireProtocol
 
-/// What a node answers: one handler per method.
+/// The methods that a node serves, with one handler each.
 ///
-/// Two kinds of handler. `raw` runs on the connection's loop, plain calls and callbacks, for what is hot. The others are
-/// `async`, run on the global pool in a task of their own that is cancelled when nobody waits for the answer any more, and
-/// are for the control plane. A handler that throws an `RPCError` answers with it; any other error becomes
+/// A `raw` handler is for the hot path and runs on the connection's loop, with plain calls and callbacks. The other
+/// handlers are `async` and are for the control plane: each runs on the global pool in its own task, which is cancelled
+/// when the call is abandoned. If a handler throws an `RPCError`, the caller gets that error; any other error becomes
 /// `.internalFault`.
 public struct RPCService: Sendable {
     typealias Handler = @Sendable (RPCCall) -> Void
@@ -17,15 +17,15 @@ public struct RPCService: Sendable {
     /// The methods that have a handler.
     public var methods: [MethodDescriptor] { handlers.values.map(\.method).sorted { $0.id < $1.id } }
 
-    /// Called when a method that changes something has done its work, before the caller is answered. To be set before
-    /// handlers are registered.
+    /// Called after the handler of a mutating method and before the caller is answered. Set it before registering
+    /// handlers.
     public var afterChange: (@Sendable (RPCChange) async -> Void)?
 
     public init() {}
 
-    /// Answers on the loop of the connection; `call` may be kept and answered later.
+    /// Registers a handler that runs on the connection's loop. It may keep `call` and answer later.
     ///
-    /// - Precondition: the method has no handler yet; so for all registrations.
+    /// - Precondition: The method has no handler yet. The same holds for every `on` method.
     public mutating func raw<Request, Response, ClientItem, ServerItem>(
         _ method: Method<Request, Response, ClientItem, ServerItem>, _ body: @escaping @Sendable (RPCCall) -> Void
     ) {
@@ -96,7 +96,7 @@ public struct RPCService: Sendable {
     }
 }
 
-/// What a call of a method that changes something has brought about.
+/// A completed call of a mutating method, with its result.
 public struct RPCChange: Sendable {
     public let method: MethodDescriptor
     public let client: ClientIdentity

@@ -5,10 +5,10 @@ internal import NIOPosix
 internal import WireProtocol
 
 extension ShardLoop {
-    /// Finds out whether the process that answered at an address has ended, by opening a connection that says nothing.
+    /// Checks whether the process at `address` has exited, by opening a connection and sending nothing.
     ///
-    /// - Parameter done: Called on the loop if the machine there says that nobody listens. A process that hangs, and a machine that
-    ///   is gone or cut off, say nothing; then it is not called.
+    /// - Parameter done: Called on the loop if the connection is refused. It is not called if the process hangs or the
+    ///   machine is down or unreachable.
     public func probeListener(
         at address: NetworkAddress, withinMilliseconds milliseconds: Int64 = 1_000,
         ifNobodyListens done: @escaping () -> Void

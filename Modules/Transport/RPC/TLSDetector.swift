@@ -2,9 +2,9 @@
 
 internal import NIOCore
 
-/// Tells by the first byte whether a caller speaks TLS, and makes room for what understands it.
+/// Detects from the first byte whether a caller uses TLS, and inserts a `TLSHandler` if it does.
 ///
-/// The handlers behind it hear of the connection only then.
+/// Later handlers see `channelActive` only after that.
 final class TLSDetector: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer

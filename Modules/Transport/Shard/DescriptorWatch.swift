@@ -31,7 +31,7 @@ extension ShardLoop {
                 }
                 .takingOwnershipOfDescriptor(input: duplicate).get()
         } catch {
-            // NIO leaves the descriptor to us when it does not take it.
+            // NIO failed to take over the descriptor, so we must close it.
             _ = Glibc.close(duplicate)
             throw DescriptorFault(errno: (error as? IOError)?.errnoCode ?? EINVAL)
         }

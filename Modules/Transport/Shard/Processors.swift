@@ -6,8 +6,8 @@
 
 /// The processors this process may run on, and binding a thread to one.
 enum Processors {
-    // The C library has both calls but its headers show them to GNU sources only, so they are looked up by name. The
-    // type is theirs since glibc 2.3.4: thread (0: the caller), bytes of the mask, mask with bit n for processor n.
+    // glibc declares the affinity calls only under `_GNU_SOURCE`, so they are looked up by name. Their signature since
+    // glibc 2.3.4 is: thread (0 for the caller), mask size in bytes, mask with bit n for processor n.
     private typealias AffinityCall = @convention(c) (pid_t, Int, UnsafeMutableRawPointer) -> Int32
     private static let maskByteCount = 128
 

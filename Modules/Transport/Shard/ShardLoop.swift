@@ -8,11 +8,11 @@ import Synchronization
     import Glibc
 #endif
 
-/// The thread of one shard: a pinned event loop on which everything the shard owns is touched, and nothing else.
+/// The thread of one shard: a pinned event loop, and the only place where the shard's state is touched.
 ///
-/// Work arrives in rounds: frames a socket delivered, items from the mailbox, a timer, a descriptor that became
-/// readable. After the work that was ready is done the round ends once: the `onRoundEnd` hooks run (the disk
-/// hands over what was submitted), then every connection that was written to is flushed, with one `writev` each.
+/// Work arrives in rounds: frames from a socket, items from the mailbox, a timer, a descriptor that became readable.
+/// When all ready work is done, the round ends: the `onRoundEnd` hooks run (the disk hands over what was submitted),
+/// then every connection that was written to is flushed, with one `writev` each.
 public final class ShardLoop: @unchecked Sendable {
     // Proof of @unchecked: `mailbox` is a mutex, the `let`s are immutable; every other stored property is touched
     // on the loop only, which each method that is not documented as callable from anywhere checks.
@@ -20,17 +20,17 @@ public final class ShardLoop: @unchecked Sendable {
     /// Position in its group, from 0.
     public let index: Int
     let eventLoop: any EventLoop
-    /// What RPC connections that begin here prove themselves by.
+    /// The credentials for RPC connections opened from this loop.
     let credentials: RPCCredentials
     private let mailbox = Mutex(Mailbox())
     /// Tasks that answer calls of this loop's connections and have not ended.
     let handlerTaskCount = Atomic(0)
-    /// Memory of the mailbox that the last drain emptied, so that bursts do not allocate.
+    /// The array that the last drain emptied, kept for reuse so that bursts do not allocate.
     private var drained: [MailboxItem] = []
     private var roundEndHooks: [() -> Void] = []
     private var isRoundEndScheduled = false
     private var unflushed: [FrameConnection] = []
-    /// Memory that takes turns with `unflushed`, so that a round does not allocate.
+    /// A spare array that is swapped with `unflushed`, so that a round does not allocate.
     private var flushing: [FrameConnection] = []
     var receiveBuffers = BufferPool(byteCount: FrameReceiver.readByteCountMax, countMax: 8)
     var outputBuffers = BufferPool(byteCount: 64 << 10, countMax: 32)
@@ -91,13 +91,13 @@ public final class ShardLoop: @unchecked Sendable {
         if isFirst { eventLoop.execute { self.drainMailbox() } }
     }
 
-    /// The thread ends: what is put into the mailbox from now on is dropped. Callable from anywhere.
+    /// Drops all work submitted from now on, because the thread is ending. Callable from anywhere.
     func closeMailbox() { mailbox.withLock { $0.isClosed = true } }
 
     /// Items waiting now and the most that ever waited. Callable from anywhere.
     public var mailboxBacklog: (count: Int, peak: Int) { mailbox.withLock { ($0.items.count, $0.countPeak) } }
 
-    /// Runs what waits; what arrives meanwhile has asked for its own wake-up, so that sockets get their turn.
+    /// Runs the queued items. Items that arrive meanwhile schedule another drain, so that sockets get their turn.
     private func drainMailbox() {
         var items = drained
         drained = []
@@ -135,7 +135,7 @@ public final class ShardLoop: @unchecked Sendable {
     private func endRound() {
         counters.roundCount += 1
         for hook in roundEndHooks { hook() }
-        // What the hooks wrote leaves with this flush; it is no work for a round of its own.
+        // The flush below sends what the hooks wrote, so their writes need no round of their own.
         isRoundEndScheduled = false
         // Flushing can call handlers, which can write again: that belongs to the next round.
         swap(&unflushed, &flushing)
@@ -155,7 +155,7 @@ public final class ShardLoop: @unchecked Sendable {
     }
 }
 
-/// A closure in a structure: in an array of closures each would get an allocation of its own besides.
+/// Wraps a closure, because an array of bare closures would need an extra allocation for each.
 private struct MailboxItem: Sendable {
     let run: @Sendable () -> Void
 }

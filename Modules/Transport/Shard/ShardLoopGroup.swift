@@ -14,9 +14,9 @@ public final class ShardLoopGroup: Sendable {
 
     /// Starts `count` threads.
     ///
-    /// - Parameter pinned: Binds thread n to the n-th processor the process may use, counted round. Good on a
-    ///   machine of one's own; on a shared one it keeps the scheduler from moving a shard off a busy processor.
-    /// - Parameter credentials: What every RPC connection that begins on these loops proves itself by.
+    /// - Parameter pinned: Binds thread n to the n-th processor that the process may use, wrapping around. This helps
+    ///   on a dedicated machine; on a shared one it keeps the scheduler from moving a shard off a busy processor.
+    /// - Parameter credentials: The credentials for every RPC connection opened from these loops.
     public init(count: Int, pinned: Bool = false, credentials: RPCCredentials = RPCCredentials()) {
         precondition(count > 0, "\(count) shard loops")
         eventLoops = MultiThreadedEventLoopGroup(numberOfThreads: count)
@@ -39,7 +39,7 @@ public final class ShardLoopGroup: Sendable {
         for loop in loops {
             await withCheckedContinuation { done in loop.execute { loop.abortConnections { done.resume() } } }
         }
-        // The last rounds of some loops may have work for others that have ended.
+        // A loop's last round may still submit work to a loop that has already stopped.
         for loop in loops { loop.closeMailbox() }
         await withCheckedContinuation { done in
             eventLoops.shutdownGracefully { _ in done.resume() }

@@ -9,11 +9,11 @@ internal import Primitives
 
 /// What went wrong in this thread's last calls of OpenSSL.
 enum OpenSSLErrors {
-    /// The oldest, which is the cause of the others; forgets them all.
+    /// Returns the oldest error, which caused the others, and clears OpenSSL's error queue.
     static func take() -> String {
         let code = ERR_peek_error()
         ERR_clear_error()
-        // What it finds where the version of a record should be.
+        // OpenSSL reports a wrong version number when the peer sends something other than TLS.
         if ERR_GET_LIB(code) == ERR_LIB_SSL, ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER {
             return "the other end speaks no TLS"
         }

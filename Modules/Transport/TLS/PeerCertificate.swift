@@ -3,11 +3,11 @@
 public import ClusterSecurity
 public import Primitives
 
-/// What the certificate of the other end says, which a trusted authority has signed.
+/// The details of a peer's certificate, which a trusted authority has signed.
 public struct PeerCertificate: Hashable, Sendable {
-    /// As RFC 2253 writes it: `CN=orders,OU=shop,O=Example`.
+    /// The subject name in RFC 2253 form: `CN=orders,OU=shop,O=Example`.
     public let name: String
-    /// nil for clients.
+    /// The cluster and role that the certificate names; nil for a client.
     public let node: NodeName?
     /// In hexadecimal digits, as `openssl x509` prints it.
     public let serialNumber: String

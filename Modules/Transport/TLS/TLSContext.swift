@@ -6,26 +6,26 @@ internal import Synchronization
     import Glibc
 #endif
 
-/// What one end of TLS connections proves itself by, and whom it believes.
+/// The certificate and the trusted authorities for one end of TLS connections.
 ///
-/// It looks for changes of its files about once a second. New connections use the new ones; open ones go on, but for those whose
-/// certificate has been revoked.
+/// It checks its files for changes about once a second. New connections use the new files. Open connections continue,
+/// unless the peer's certificate has been revoked.
 public final class TLSContext: Sendable {
-    /// What somebody who runs a node wants to know.
+    /// An event that an operator should know about.
     public enum Event: Sendable {
         /// The files have changed and are used from now on.
         case renewed(PeerCertificate?)
-        /// The files have changed and cannot be used; what they said before goes on.
+        /// The files have changed but are unusable, so their previous contents stay in use.
         case notRenewed(TLSFault)
         /// A peer was refused, or broke its connection.
         case refused(host: String, TLSFault)
     }
 
-    /// What connections are told.
+    /// A change that the context reports to its connections.
     enum Change: Sendable {
-        /// Other certificates may be revoked than before.
+        /// The files were reloaded, so the revocation lists may have changed.
         case renewed
-        /// The listener closes, so that handshakes need not go on.
+        /// The listener is closing, so unfinished handshakes can be dropped.
         case closing
     }
 
@@ -39,7 +39,7 @@ public final class TLSContext: Sendable {
     private static let lookInterval = Duration.seconds(1)
 
     public let settings: TLSSettings
-    /// Callable from anywhere, and called there.
+    /// Reports an event synchronously, on the calling thread. Callable from anywhere.
     let report: @Sendable (Event) -> Void
     private let state: Mutex<State>
 
@@ -56,7 +56,7 @@ public final class TLSContext: Sendable {
 
     deinit { state.withLock { $0.watcher?.cancel() } }
 
-    /// The own certificate; nil without one.
+    /// This end's certificate; nil if it has none.
     public var certificate: PeerCertificate? { files.certificate }
 
     private var files: TLSFiles { state.withLock { $0.files } }
@@ -67,7 +67,7 @@ public final class TLSContext: Sendable {
 
     /// Reads the files again when they have changed.
     package func look() {
-        // What changes while it is read has another stamp next time.
+        // Take the stamps first, so that a file that changes while it is read is read again next time.
         let stamps = settings.stamps
         guard state.withLock({ $0.stamps != stamps }) else { return }
         do throws(TLSFault) {
@@ -106,7 +106,7 @@ public final class TLSContext: Sendable {
     }
 }
 
-/// What changes with a file.
+/// The file attributes that show whether a file has changed.
 private struct FileStamp: Equatable {
     let inode: UInt64
     let byteCount: Int64

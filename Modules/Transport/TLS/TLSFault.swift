@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Why TLS cannot be spoken, with these files or with this peer. The description says what to do.
+/// A problem with the TLS files or with a peer. The description says what to do.
 public enum TLSFault: Error, Hashable, Sendable {
     case unreadable(path: String, reason: String)
     case noCertificate(path: String)
@@ -12,7 +12,7 @@ public enum TLSFault: Error, Hashable, Sendable {
     case unsoundCipherSuite(String)
     case noCipherSuite(versions: [String])
     case noRevocationList(path: String)
-    /// Certificates of clients are asked for, and there is nobody to trust about them.
+    /// Client certificates are requested, but no trusted authority is configured.
     case noAuthority
     /// What OpenSSL says of the connection, or why the certificate of the peer was refused.
     case peer(String)

@@ -6,13 +6,13 @@ internal import COpenSSL
     import Glibc
 #endif
 
-/// What the files of some `TLSSettings` said when they were read, ready for handshakes.
+/// The loaded contents of the files that `TLSSettings` names, ready for handshakes.
 @safe final class TLSFiles: @unchecked Sendable {
     // Proof of @unchecked: nothing changes after init, and OpenSSL counts the sessions of a context atomically.
 
     /// The `SSL_CTX`, valid as long as this object.
     let context: OpaquePointer
-    /// Of this end.
+    /// This end's certificate.
     private(set) var certificate: PeerCertificate?
 
     init(reading settings: TLSSettings) throws(TLSFault) {
@@ -60,7 +60,7 @@ internal import COpenSSL
     private func trust(_ settings: TLSSettings) throws(TLSFault) {
         defer { ERR_clear_error() }
         guard let path = settings.trustPath else {
-            // The public authorities say nothing about who a client is.
+            // The system's public authorities must not be trusted to identify clients.
             guard settings.clientCertificates == .none else { throw .noAuthority }
             unsafe SSL_CTX_set_default_verify_paths(context)
             return
@@ -82,7 +82,8 @@ internal import COpenSSL
         unsafe myelin_tls_check_revocation(store)
     }
 
-    /// Whether a list has `certificate`, an `X509`. Quick, because thousands of connections ask when the lists change.
+    /// Whether a revocation list contains `certificate`, an `X509`. This must be fast, because thousands of connections
+    /// check when the lists change.
     func haveRevoked(_ certificate: OpaquePointer) -> Bool {
         let objects = unsafe X509_STORE_get0_objects(SSL_CTX_get_cert_store(context))
         return unsafe (0..<OPENSSL_sk_num(objects)).contains { index in
@@ -110,7 +111,7 @@ struct TLSCipherSuites {
         "ECDHE-RSA-AES256-GCM-SHA384", "ECDHE-ECDSA-CHACHA20-POLY1305", "ECDHE-RSA-CHACHA20-POLY1305",
     ]
 
-    /// Of TLS 1.3, and of 1.2; joined by colons.
+    /// The suites for TLS 1.3 (`current`) and TLS 1.2 (`older`), joined by colons.
     let current: String
     let older: String
     let versionMin: Int32

@@ -5,14 +5,14 @@ internal import NIOCore
 /// Which end of TLS this is.
 enum TLSRole: Hashable, Sendable {
     case server
-    /// - Parameter serverName: What the server is reached by: a host name or a numeric address. Its certificate must have it.
+    /// - Parameter serverName: The server's host name or numeric address, which its certificate must contain.
     case client(serverName: String)
 }
 
-/// Encrypts what passes between a socket and the handlers behind this one, and takes all that a socket's channel takes.
+/// Encrypts the traffic between a socket and the later handlers. Like a socket channel, it accepts buffers and files.
 ///
-/// To them the connection begins when the handshake is complete: then comes `channelActive`, and `certificate` is known.
-/// A handshake that fails gives `errorCaught` with a `TLSFault`, then `channelInactive`, and no `channelActive` before.
+/// Later handlers see `channelActive` when the handshake is complete, and `certificate` is known from then on. If the
+/// handshake fails, they see `errorCaught` with a `TLSFault` and then `channelInactive`, but no `channelActive`.
 final class TLSHandler: ChannelDuplexHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -22,15 +22,15 @@ final class TLSHandler: ChannelDuplexHandler {
     /// Time for the whole handshake.
     static let handshakeMilliseconds: Int64 = 10_000
 
-    /// What is encrypted before other connections of the loop get their turn.
+    /// The bytes to encrypt before yielding to the loop's other connections.
     private static let turnByteCount = 1 << 20
 
-    /// Of the other end; nil when it showed none.
+    /// The peer's certificate; nil if it presented none.
     private(set) var certificate: PeerCertificate?
 
     private let tls: TLSContext
     private let role: TLSRole
-    /// Whose memory is used; nil: that of the channel.
+    /// Supplies the buffers; if nil, the channel's allocator does.
     private let receiver: FrameReceiver?
     private var session: TLSSession?
     private var isOpen = false
@@ -93,7 +93,7 @@ final class TLSHandler: ChannelDuplexHandler {
 
     private func fail(_ fault: TLSFault, _ context: ChannelHandlerContext) {
         guard let session else { return }
-        // OpenSSL has put an alert there, which tells the peer why.
+        // Send the alert that OpenSSL has queued, which tells the peer the reason.
         writeOutput(of: session, context)
         if !isOpen { receiver?.loop.counters.rejectedByTLSCount += 1 }
         forget()
@@ -134,7 +134,7 @@ final class TLSHandler: ChannelDuplexHandler {
         session.input = ByteBuffer()
     }
 
-    /// `deliver` has passed on each piece with an end of its own.
+    /// Does nothing, because `deliver` fires `channelReadComplete` after each piece.
     func channelReadComplete(context: ChannelHandlerContext) {}
 
     private func receive(_ context: ChannelHandlerContext) {
@@ -152,7 +152,7 @@ final class TLSHandler: ChannelDuplexHandler {
         }
     }
 
-    /// Passes on what the peer said, in pieces for which there is memory.
+    /// Passes decrypted bytes to the next handler, one buffer at a time.
     private func deliver(_ session: TLSSession, _ context: ChannelHandlerContext) throws(TLSFault) {
         while self.session != nil {
             switch try session.peek() {
@@ -218,7 +218,7 @@ final class TLSHandler: ChannelDuplexHandler {
         context.writeAndFlush(wrapOutboundOut(output), promise: promise)
     }
 
-    /// Nothing may wait for as long as something waits to be encrypted.
+    /// False while any output is waiting to be encrypted.
     var isWritable: Bool { output.byteCount == 0 }
 
     private func tellWritability(_ context: ChannelHandlerContext) {

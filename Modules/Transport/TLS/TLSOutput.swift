@@ -16,7 +16,7 @@ struct TLSOutput {
     private var items = MarkedCircularBuffer<Item>(initialCapacity: 4)
     private(set) var byteCount = 0
 
-    /// Whether something waits that was flushed.
+    /// Whether any flushed output is still waiting.
     var isFlushed: Bool { items.hasMark }
 
     mutating func append(_ data: IOData, _ promise: EventLoopPromise<Void>?) {
@@ -58,7 +58,7 @@ struct TLSOutput {
         return (count, items.removeFirst().promise)
     }
 
-    /// The connection is gone.
+    /// Fails all pending writes, because the connection has closed.
     mutating func fail() {
         while let item = items.popFirst() { item.promise?.fail(ChannelError.ioOnClosedChannel) }
         byteCount = 0

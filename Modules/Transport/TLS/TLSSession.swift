@@ -3,7 +3,7 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// One end of one TLS connection, over memory: it waits for nothing and knows no socket.
+/// One end of a TLS connection. It works on memory buffers, never blocks and has no socket.
 @safe final class TLSSession {
     enum Step {
         case done
@@ -13,18 +13,18 @@ internal import NIOCore
         case ended
     }
 
-    /// What TLS adds to a record, and to what is said beside the data.
+    /// The largest TLS record payload, and the room allowed for each record's overhead or a control message.
     private static let recordByteCount = 16 << 10
     private static let overheadByteCount = 256
 
-    /// What it began with.
+    /// The files that were current when the session began.
     let files: TLSFiles
     private let session: OpaquePointer
     /// What OpenSSL reads and writes; it points at memory during a call only.
     private let memory: UnsafeMutablePointer<myelin_tls_memory>
-    /// From the socket, as far as OpenSSL has not taken it.
+    /// Bytes from the socket that OpenSSL has not consumed yet.
     var input = ByteBuffer()
-    /// For the socket.
+    /// Encrypted bytes to send to the socket.
     var output = ByteBuffer()
 
     init(_ files: TLSFiles, role: TLSRole, clientCertificates: TLSSettings.ClientCertificates) {
@@ -75,7 +75,7 @@ internal import NIOCore
         try call(outputByteCount: Self.recordByteCount) { unsafe SSL_do_handshake(session) }
     }
 
-    /// Whether the peer has said something that can be read now.
+    /// Checks whether decrypted bytes can be read now.
     func peek() throws(TLSFault) -> Step {
         try call(outputByteCount: Self.overheadByteCount) {
             var (first, count): (UInt8, Int) = (0, 0)
@@ -83,10 +83,10 @@ internal import NIOCore
         }
     }
 
-    /// No less than what can be read now.
+    /// An upper bound on the bytes that can be read now.
     var readableByteCount: Int { unsafe Int(SSL_pending(session)) + input.readableBytes }
 
-    /// Appends what the peer has said to `buffer`, as much as there is room for.
+    /// Appends decrypted bytes to `buffer`, as many as fit.
     func read(into buffer: inout ByteBuffer) throws(TLSFault) {
         var step = Step.done
         while step == .done, buffer.writableBytes > 0 {
@@ -127,7 +127,7 @@ internal import NIOCore
             case SSL_ERROR_NONE: return .done
             case SSL_ERROR_WANT_READ: return .wantsInput
             case SSL_ERROR_ZERO_RETURN: return .ended
-            // The same again goes on where the room ended.
+            // The output buffer is full. Repeating the call with more room continues where it stopped.
             case SSL_ERROR_WANT_WRITE: continue
             default: throw .peer(reason)
             }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What one end of TLS proves itself by, and whom it believes. All files are PEM.
+/// The certificate and the trusted authorities for one end of TLS connections. All files are PEM.
 public struct TLSSettings: Hashable, Sendable {
     /// Whether clients show a certificate.
     public enum ClientCertificates: String, Sendable {
         case none, requested, required
     }
 
-    /// The certificate of this end, those of the authorities between, and mostly its key; nil: a client that shows none.
+    /// The file with this end's certificate, the intermediate certificates and usually the key; nil for a client
+    /// without a certificate.
     public var certificatePath: String?
     /// The private key, where the file of the certificate has none.
     public var keyPath: String?
@@ -16,11 +17,11 @@ public struct TLSSettings: Hashable, Sendable {
     public var trustPath: String?
     /// Revocation lists of the trusted authorities.
     public var revocationPath: String?
-    /// Of a server.
+    /// Whether a server asks its clients for a certificate.
     public var clientCertificates = ClientCertificates.none
     /// `TLSv1.2`, `TLSv1.3`.
     public var versions = ["TLSv1.2", "TLSv1.3"]
-    /// By OpenSSL's names; empty: all that are sound.
+    /// The cipher suites by their OpenSSL names; empty allows all that Myelin considers secure.
     public var cipherSuites: [String] = []
 
     public init(

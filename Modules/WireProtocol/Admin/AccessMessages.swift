@@ -3,12 +3,12 @@
 public import Primitives
 
 extension Admin {
-    /// One access rule, or a filter that picks rules, where an empty text picks all. Words are those of Kafka's tools.
+    /// One access rule, or a filter in which an empty field matches every rule. Values are spelled as in Kafka's tools.
     public struct AccessRule: Message {
         /// `topic`, `group`, `cluster` or `transactional-id`.
         public var resourceType = ""
         public var resourceName = ""
-        /// `literal` or `prefixed`; in a filter also `match`: rules that decide about the resource of that name.
+        /// `literal` or `prefixed`. A filter may also use `match`, for all rules that apply to the named resource.
         public var patternType = ""
         /// `User:ann`, `Role:auditors`.
         public var principal = ""
@@ -32,7 +32,7 @@ extension Admin {
         }
     }
 
-    /// Which access rules there are.
+    /// Asks for the access rules that match a filter.
     public struct AccessListRequest: Message {
         public var filter = AccessRule()
 
@@ -46,7 +46,7 @@ extension Admin {
     public struct AccessListResponse: Message {
         /// By resource, then principal.
         public var rules: [AccessRule] = []
-        /// Whether the cluster heeds them: `authorizer.class.name` is set.
+        /// Whether the cluster enforces the rules, that is, whether `authorizer.class.name` is set.
         public var isEnforced = false
 
         public init() {}
@@ -57,7 +57,7 @@ extension Admin {
         }
     }
 
-    /// Adds rules and removes those that filters pick: all that is asked, or nothing.
+    /// Adds rules and removes those that match the filters in `removed`, atomically.
     public struct AccessAlterRequest: Message {
         public var added: [AccessRule] = []
         public var removed: [AccessRule] = []
@@ -74,7 +74,7 @@ extension Admin {
     }
 
     public struct AccessAlterResponse: Message {
-        /// The rules that the filters picked.
+        /// The rules that matched the filters.
         public var removed: [AccessRule] = []
 
         public init() {}
@@ -84,7 +84,7 @@ extension Admin {
         }
     }
 
-    /// A password that a user can log in with, without the password.
+    /// Describes a user's SCRAM credential without revealing its keys.
     public struct UserCredential: Message {
         /// `SCRAM-SHA-256` or `SCRAM-SHA-512`.
         public var mechanism = ""
@@ -114,7 +114,7 @@ extension Admin {
         }
     }
 
-    /// Which users the cluster knows.
+    /// Asks for all users that the cluster knows.
     public struct UserListRequest: Message {
         public init() {}
 
@@ -136,7 +136,7 @@ extension Admin {
     public struct UserAlterRequest: Message {
         public var name = ""
         public var mechanism = ""
-        /// 0: the credential is taken away.
+        /// The SCRAM iteration count; 0 deletes the credential.
         public var iterations: Int32 = 0
         public var salt = SharedBytes.empty
         public var storedKey = SharedBytes.empty
@@ -157,14 +157,13 @@ extension Admin {
         }
     }
 
-    /// Done.
     public struct UserAlterResponse: Message {
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Makes users members of a role and ends memberships: all that is asked, or nothing.
+    /// Adds users to a role and removes others from it, atomically.
     public struct RoleAlterRequest: Message {
         public var role = ""
         /// Names of users.
@@ -183,14 +182,13 @@ extension Admin {
         }
     }
 
-    /// Done.
     public struct RoleAlterResponse: Message {
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// One message of a SASL exchange by which a caller proves who it is; holds for the connection.
+    /// One message of the SASL exchange that authenticates the caller for the whole connection.
     public struct AuthenticateRequest: Message {
         /// The same in every message of an exchange.
         public var mechanism = ""
@@ -206,7 +204,7 @@ extension Admin {
 
     public struct AuthenticateResponse: Message {
         public var message = SharedBytes.empty
-        /// Whether the exchange is over, and the caller is who it says.
+        /// Whether the exchange is over and the caller is authenticated.
         public var isComplete = false
 
         public init() {}

@@ -39,7 +39,7 @@ public enum Admin {
     public static let leaderElect =
         UnaryMethod<LeaderElectRequest, LeaderElectResponse>(0x011b, "LeaderElect", isMutating: true)
 
-    // 0x0120 and 0x0121 carried records before clients had `Clients.session`; they are not given out again.
+    // The ids 0x0120 and 0x0121 are reserved and must not be reused.
 
     public static let groupList = UnaryMethod<GroupListRequest, GroupListResponse>(0x0130, "GroupList")
     public static let groupDescribe = UnaryMethod<GroupDescribeRequest, GroupDescribeResponse>(0x0131, "GroupDescribe")
@@ -83,7 +83,7 @@ public enum Admin {
         UnaryMethod<UserAlterRequest, UserAlterResponse>(0x0173, "UserAlter", isMutating: true)
     public static let roleAlter =
         UnaryMethod<RoleAlterRequest, RoleAlterResponse>(0x0174, "RoleAlter", isMutating: true)
-    /// Served before the caller has proved who it is.
+    /// The only method that is served before the caller has authenticated.
     public static let authenticate = UnaryMethod<AuthenticateRequest, AuthenticateResponse>(0x0178, "Authenticate")
 
     /// The REST API of the schema registry, which checks access and audits changes itself.

@@ -22,17 +22,17 @@ extension Admin {
         public var controllers: [ControllerInfo] = []
         /// Ascending by name.
         public var features: [FeatureInfo] = []
-        /// Internal topics not counted.
+        /// The number of topics, not counting internal ones.
         public var topicCount: Int32 = 0
-        /// Topics whose name begins with `__`.
+        /// The number of topics whose name begins with `__`.
         public var internalTopicCount: Int32 = 0
-        /// Of all topics.
+        /// The number of partitions of all topics.
         public var partitionCount: Int32 = 0
-        /// Fewer in-sync than assigned replicas.
+        /// The number of partitions with fewer in-sync than assigned replicas.
         public var underReplicatedPartitionCount: Int32 = 0
-        /// Without a leader.
+        /// The number of partitions without a leader.
         public var offlinePartitionCount: Int32 = 0
-        /// Who answered.
+        /// The node that sent this response.
         public var answeringNodeID = NodeID(0)
 
         public init() {}
@@ -54,7 +54,6 @@ extension Admin {
 
     /// One broker.
     public struct BrokerInfo: Message {
-        /// Its id.
         public var nodeID = NodeID(0)
         /// Advertised listeners, in configuration order.
         public var endpoints: [Endpoint] = []
@@ -72,13 +71,13 @@ extension Admin {
         public var replicaCount: Int32 = 0
         /// Size of its logs.
         public var byteCount: Int64 = 0
-        /// It stops, and hands its leaderships over.
+        /// Whether the broker is handing over its leaderships in order to stop.
         public var isInControlledShutdown = false
-        /// Leaderships and replicas are moved away from it.
+        /// Whether leaderships and replicas are being moved off the broker.
         public var isDraining = false
         /// Partitions it stores and is in sync with.
         public var inSyncCount: Int32 = 0
-        /// Room on its disk; nil where it did not say.
+        /// The free space on the broker's disk; nil if it did not report it.
         public var freeByteCount: Int64?
         /// Why version, start and sizes are missing.
         public var error: RPCError?
@@ -126,23 +125,22 @@ extension Admin {
 
     /// One voter of the metadata quorum.
     public struct ControllerInfo: Message {
-        /// Its id.
         public var nodeID = NodeID(0)
         /// Where it answers RPC.
         public var endpoints: [Endpoint] = []
-        /// It leads the quorum.
+        /// Whether this controller leads the quorum.
         public var isActive = false
         /// The term it is in.
         public var term = Term(0)
         /// End of its metadata log; −1 where not known.
         public var logEndOffset = Offset(0)
-        /// It votes; else it only follows.
+        /// Whether this controller is a voter rather than an observer.
         public var isVoter = false
-        /// Of its data folder, 22 characters; empty where not known.
+        /// The id of the controller's data folder, 22 characters; empty if unknown.
         public var directoryID = ""
         /// Records of the metadata log that it lacks; −1 where not known.
         public var lagRecordCount: Int64 = 0
-        /// Since the active controller heard of it; −1 where not known.
+        /// The time since the active controller last heard from this one; −1 if unknown.
         public var lastContactMilliseconds: Int64 = 0
 
         public init() {}
@@ -164,11 +162,11 @@ extension Admin {
     public struct FeatureInfo: Message {
         /// `metadata.version` …
         public var name = ""
-        /// What the cluster runs at.
+        /// The level that the cluster runs at.
         public var finalizedLevel: Int32 = 0
-        /// Lowest that every node can.
+        /// The lowest level that every node supports.
         public var supportedLevelMin: Int32 = 0
-        /// Highest that every node can.
+        /// The highest level that every node supports.
         public var supportedLevelMax: Int32 = 0
 
         public init() {}
@@ -181,9 +179,9 @@ extension Admin {
         }
     }
 
-    /// Asks whether the cluster is well.
+    /// Asks whether the cluster is healthy.
     public struct HealthRequest: Message {
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -208,7 +206,7 @@ extension Admin {
         }
     }
 
-    /// How well something is.
+    /// The result of a health check.
     public enum HealthStatus: UInt32, MessageEnum {
         /// Not known.
         case unspecified = 0
@@ -220,11 +218,10 @@ extension Admin {
         case unhealthy = 3
     }
 
-    /// One thing that was looked at.
+    /// One health check and its result.
     public struct HealthCheck: Message {
-        /// `offline-partitions`, `disk-space` … stable.
+        /// A stable name, such as `offline-partitions` or `disk-space`.
         public var name = ""
-        /// How it stands.
         public var status = HealthStatus.unspecified
         /// One sentence with the numbers.
         public var summary = ""
@@ -245,7 +242,7 @@ extension Admin {
     public struct DoctorRequest: Message {
         /// Names of checks to run; empty runs all.
         public var checks: [String] = []
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -258,9 +255,9 @@ extension Admin {
 
     /// What was found, worst first.
     public struct DoctorResponse: Message {
-        /// Nothing found: empty.
+        /// Empty if no problem was found.
         public var findings: [Finding] = []
-        /// Names of the checks that ran, so that silence can be told from blindness.
+        /// The names of the checks that ran, so that a check that passed can be told from one that was skipped.
         public var checksRun: [String] = []
 
         public init() {}
@@ -277,9 +274,9 @@ extension Admin {
         case unspecified = 0
         /// Worth knowing.
         case info = 1
-        /// Will hurt when it goes on.
+        /// Will cause harm if it continues.
         case warning = 2
-        /// Hurts now.
+        /// Is causing harm now.
         case error = 3
         /// Data or availability is at stake.
         case critical = 4
@@ -289,7 +286,6 @@ extension Admin {
     public struct Finding: Message {
         /// Name of the check that found it; stable.
         public var check = ""
-        /// How much it matters.
         public var severity = Severity.unspecified
         /// What it is about: `topic orders`, `broker 2`.
         public var subject = ""
@@ -297,7 +293,7 @@ extension Admin {
         public var summary = ""
         /// What to do, one sentence.
         public var remedy = ""
-        /// A command that does it or shows more; empty when there is none.
+        /// A command that fixes the problem or shows more; empty if there is none.
         public var command = ""
 
         public init() {}
@@ -314,7 +310,7 @@ extension Admin {
 
     /// Asks for the metrics of the answering node.
     public struct MetricsRequest: Message {
-        /// Families whose name begins so; empty gives all.
+        /// Selects the families whose name has one of these prefixes; empty selects all.
         public var namePrefixes: [String] = []
 
         public init() {}
@@ -355,7 +351,6 @@ extension Admin {
     public struct MetricFamily: Message {
         /// As on `/metrics`.
         public var name = ""
-        /// What it measures.
         public var kind = MetricKind.unspecified
         /// One sentence.
         public var help = ""
@@ -380,7 +375,7 @@ extension Admin {
         public var value: Double = 0
         /// Observations of a histogram.
         public var count: UInt64 = 0
-        /// Of a histogram, ascending; the last bound is infinity.
+        /// A histogram's buckets, ascending; the last bound is infinity.
         public var buckets: [MetricBucket] = []
 
         public init() {}
@@ -397,7 +392,6 @@ extension Admin {
     public struct MetricLabel: Message {
         /// `topic` …
         public var name = ""
-        /// Its value.
         public var value = ""
 
         public init() {}
@@ -412,7 +406,7 @@ extension Admin {
     public struct MetricBucket: Message {
         /// Inclusive.
         public var upperBound: Double = 0
-        /// Of this bucket and all below.
+        /// The number of observations in this bucket and all lower ones.
         public var cumulativeCount: UInt64 = 0
 
         public init() {}

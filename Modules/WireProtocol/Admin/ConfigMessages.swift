@@ -5,7 +5,7 @@ public import Primitives
 extension Admin {
     /// What a config belongs to.
     public enum ConfigResourceType: UInt32, MessageEnum {
-        /// Refused.
+        /// Not set; the request is refused.
         case unspecified = 0
         /// A topic, by name.
         case topic = 1
@@ -19,9 +19,7 @@ extension Admin {
 
     /// One thing that has configs.
     public struct ConfigResource: Message {
-        /// What it is.
         public var type = ConfigResourceType.unspecified
-        /// Its name.
         public var name = ""
 
         public init() {}
@@ -42,7 +40,7 @@ extension Admin {
         case broker = 2
         /// Set on all brokers while running.
         case brokerDefault = 3
-        /// Given at the start of the broker, not known how.
+        /// Set when the broker started, by unknown means.
         case staticBroker = 4
         /// Built in.
         case defaultValue = 5
@@ -68,7 +66,7 @@ extension Admin {
         public var origin = ConfigOrigin.unspecified
         /// Built in; nil when there is none or it is sensitive.
         public var defaultValue: String?
-        /// Never shown.
+        /// Whether the value is secret and never shown.
         public var isSensitive = false
         /// Cannot be changed while running.
         public var isReadOnly = false
@@ -78,7 +76,7 @@ extension Admin {
         public var documentation = ""
         /// What the value was chosen from, strongest first; only when asked for.
         public var synonyms: [ConfigSynonym] = []
-        /// The only ones allowed; empty when there is no such list.
+        /// The allowed values; empty if the config is not limited to a list.
         public var validValues: [String] = []
 
         public init() {}
@@ -99,7 +97,7 @@ extension Admin {
 
     /// One candidate for a value.
     public struct ConfigSynonym: Message {
-        /// Config name there: `log.retention.ms` stands behind `retention.ms`.
+        /// The config's name at that origin, such as `log.retention.ms` for `retention.ms`.
         public var name = ""
         /// nil when sensitive.
         public var value: String?
@@ -117,7 +115,6 @@ extension Admin {
 
     /// Asks which configs a kind of resource knows.
     public struct ConfigListRequest: Message {
-        /// Which kind.
         public var type = ConfigResourceType.unspecified
 
         public init() {}
@@ -141,15 +138,15 @@ extension Admin {
 
     /// Asks for the configs of resources.
     public struct ConfigDescribeRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var resources: [ConfigResource] = []
-        /// Only these; empty gives all.
+        /// Limits the result to these names; empty means all.
         public var names: [String] = []
         /// Fills `documentation`.
         public var includesDocumentation = false
         /// Fills `synonyms`.
         public var includesSynonyms = false
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -177,11 +174,10 @@ extension Admin {
 
     /// The configs of one resource.
     public struct ConfigDescription: Message {
-        /// Which.
         public var resource = ConfigResource()
         /// Ascending by name.
         public var entries: [ConfigEntry] = []
-        /// Why there is nothing.
+        /// Why the resource could not be described.
         public var error: RPCError?
 
         public init() {}
@@ -195,7 +191,7 @@ extension Admin {
 
     /// How a config is changed (KIP-339); Kafka's numbers plus one.
     public enum ConfigOperation: UInt32, MessageEnum {
-        /// Refused.
+        /// Not set; the request is refused.
         case unspecified = 0
         /// Takes the value.
         case set = 1
@@ -211,7 +207,6 @@ extension Admin {
     public struct ConfigAlteration: Message {
         /// Which config.
         public var name = ""
-        /// How.
         public var operation = ConfigOperation.unspecified
         /// Empty for `delete`.
         public var value = ""
@@ -227,7 +222,7 @@ extension Admin {
 
     /// Changes configs; each resource succeeds or fails alone.
     public struct ConfigAlterRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var resources: [ConfigResourceAlteration] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -242,9 +237,7 @@ extension Admin {
 
     /// Changes to one resource, all or none.
     public struct ConfigResourceAlteration: Message {
-        /// Which.
         public var resource = ConfigResource()
-        /// What.
         public var alterations: [ConfigAlteration] = []
 
         public init() {}
@@ -255,7 +248,7 @@ extension Admin {
         }
     }
 
-    /// What became of each resource, in the order asked.
+    /// The outcome for each resource, in the order asked.
     public struct ConfigAlterResponse: Message {
         /// In the order asked.
         public var resources: [ConfigOutcome] = []
@@ -267,11 +260,10 @@ extension Admin {
         }
     }
 
-    /// What became of one resource.
+    /// The outcome for one resource.
     public struct ConfigOutcome: Message {
-        /// Which.
         public var resource = ConfigResource()
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}
@@ -284,11 +276,9 @@ extension Admin {
 
     /// Asks why a config has the value it has.
     public struct ConfigExplainRequest: Message {
-        /// Whose.
         public var resource = ConfigResource()
-        /// Which.
         public var name = ""
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}

@@ -5,9 +5,7 @@ public import Primitives
 extension Admin {
     /// A broker that did not answer, so that its numbers are missing.
     public struct BrokerFailure: Message {
-        /// Its id.
         public var nodeID = NodeID(0)
-        /// Why.
         public var error = RPCError()
 
         public init() {}
@@ -18,13 +16,12 @@ extension Admin {
         }
     }
 
-    /// Moves leaderships and replicas away from a broker, so that it can be stopped for good, or ends that.
+    /// Moves leaderships and replicas off a broker so that it can be retired, or cancels that.
     ///
-    /// Answered when the order is durable; `ClusterInfo` and `PartitionMoveList` tell how far it is.
+    /// The response comes when the request is durable; `ClusterInfo` and `PartitionMoveList` report the progress.
     public struct BrokerDrainRequest: Message {
-        /// Which.
         public var brokerID = NodeID(0)
-        /// Let it have partitions again.
+        /// Cancels the drain, so that the broker can have partitions again.
         public var undo = false
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -38,7 +35,7 @@ extension Admin {
         }
     }
 
-    /// What is to move.
+    /// What the broker still holds.
     public struct BrokerDrainResponse: Message {
         /// Partitions it leads now.
         public var leaderCount: Int32 = 0
@@ -55,7 +52,6 @@ extension Admin {
 
     /// Forgets a broker that has no replicas (Kafka's UnregisterBroker).
     public struct BrokerUnregisterRequest: Message {
-        /// Which.
         public var brokerID = NodeID(0)
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -68,17 +64,15 @@ extension Admin {
         }
     }
 
-    /// It is forgotten.
+    /// Confirms that the broker is unregistered.
     public struct BrokerUnregisterResponse: Message {
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Asks a broker to hand its leaderships over and to stop, as SIGTERM does. Whoever supervises the process starts it
-    /// again.
+    /// Asks a broker to hand over its leaderships and stop, as SIGTERM does. Its supervisor is expected to restart it.
     public struct BrokerStopRequest: Message {
-        /// Which.
         public var brokerID = NodeID(0)
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -91,14 +85,14 @@ extension Admin {
         }
     }
 
-    /// It has begun to stop.
+    /// Confirms that the broker has begun to stop.
     public struct BrokerStopResponse: Message {
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Plans how replicas and leaderships should lie, by load and rack.
+    /// Plans the placement of replicas and leaderships by load and rack.
     public struct BalanceRequest: Message {
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -133,13 +127,11 @@ extension Admin {
 
     /// One change of the plan, and why.
     public struct BalanceMove: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// Now.
+        /// The replicas before the move.
         public var previousReplicas: [NodeID] = []
-        /// Then; the first is the preferred leader.
+        /// The replicas after the move; the first is the preferred leader.
         public var replicas: [NodeID] = []
         /// Bytes to copy; 0 for a change of leader only, or where the leader did not say.
         public var byteCount: Int64 = 0
@@ -160,15 +152,14 @@ extension Admin {
 
     /// What a broker carries now and after the plan.
     public struct BrokerLoad: Message {
-        /// Its id.
         public var nodeID = NodeID(0)
         /// `broker.rack`; empty when not set.
         public var rack = ""
-        /// Now.
+        /// The number of partitions that the broker leads now.
         public var leaderCount: Int32 = 0
-        /// Now.
+        /// The number of replicas that the broker stores now.
         public var replicaCount: Int32 = 0
-        /// Now; 0 where it did not say.
+        /// The current size of the broker's logs; 0 if it did not report it.
         public var byteCount: Int64 = 0
         /// After the plan.
         public var plannedLeaderCount: Int32 = 0
@@ -176,11 +167,11 @@ extension Admin {
         public var plannedReplicaCount: Int32 = 0
         /// After the plan.
         public var plannedByteCount: Int64 = 0
-        /// Now, written to its disk: of what it leads and of what it follows.
+        /// The current write rate to the broker's disk, as leader and as follower.
         public var bytesInPerSecond: Int64 = 0
         /// After the plan.
         public var plannedBytesInPerSecond: Int64 = 0
-        /// Now, to consumers of what it leads.
+        /// The current rate to consumers of the partitions that the broker leads.
         public var bytesOutPerSecond: Int64 = 0
         /// After the plan, when preferred replicas lead.
         public var plannedBytesOutPerSecond: Int64 = 0
@@ -205,7 +196,7 @@ extension Admin {
 
     /// Raises or lowers levels of features (KIP-584); all of them or none.
     public struct FeatureUpdateRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var updates: [FeatureUpdate] = []
         /// Levels may be lowered.
         public var allowsDowngrade = false
@@ -248,13 +239,12 @@ extension Admin {
         }
     }
 
-    /// Adds a controller to the quorum, takes one from it (KIP-853), or says where one answers from now on.
+    /// Adds a controller to the quorum, removes one (KIP-853), or changes the address of one.
     public struct VoterChangeRequest: Message {
-        /// Which of both.
         public var action = VoterAction.unspecified
         /// The controller's id.
         public var nodeID = NodeID(0)
-        /// Of its data folder, 22 characters; empty takes the only one known under the id.
+        /// The id of the controller's data folder, 22 characters; empty means the only one known for `nodeID`.
         public var directoryID = ""
         /// Where it answers RPC; for adding and moving.
         public var host = ""
@@ -277,13 +267,13 @@ extension Admin {
 
     /// How the voters change.
     public enum VoterAction: UInt32, MessageEnum {
-        /// Not said: refused.
+        /// Not set; the request is refused.
         case unspecified = 0
-        /// One more votes.
+        /// Adds a voter.
         case add = 1
-        /// One votes no more.
+        /// Removes a voter.
         case remove = 2
-        /// One is looked for at another address.
+        /// Changes a voter's address.
         case move = 3
     }
 

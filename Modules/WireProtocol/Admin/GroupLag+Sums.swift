@@ -3,8 +3,8 @@
 internal import Primitives
 
 extension Admin.PartitionLag {
-    /// Records of a partition for which the group has committed nothing: whether it reads them, `auto.offset.reset` of its
-    /// consumers decides. 0 where it has committed, nil where the partition did not answer.
+    /// The number of records in a partition for which the group has no committed offset. Whether its consumers read
+    /// them depends on `auto.offset.reset`. It is 0 if there is a commit, and nil if the leader did not answer.
     public var uncommittedRecordCount: Int64? {
         guard error == nil else { return nil }
         return committedOffset == nil ? highWatermark.distance(from: logStartOffset) : 0
@@ -12,7 +12,7 @@ extension Admin.PartitionLag {
 }
 
 extension Admin.GroupLag {
-    /// Partitions that have records and no commit, and these records: left out of `recordLag`.
+    /// The partitions that have records but no commit, and their records. `recordLag` leaves them out.
     public var uncommitted: (partitionCount: Int, recordCount: Int64) {
         let counts = partitions.compactMap(\.uncommittedRecordCount).filter { $0 > 0 }
         return (counts.count, counts.reduce(0, +))

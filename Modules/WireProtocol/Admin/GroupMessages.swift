@@ -5,11 +5,11 @@ public import Primitives
 extension Admin {
     /// Asks which groups there are.
     public struct GroupListRequest: Message {
-        /// Only in these states, Kafka's names; empty gives all.
+        /// Limits the result to these states, by Kafka's names; empty means all.
         public var states: [String] = []
         /// Only of these types: `classic`, `consumer`, `share`; empty gives all.
         public var types: [String] = []
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -25,7 +25,7 @@ extension Admin {
     public struct GroupListResponse: Message {
         /// Ascending by id.
         public var groups: [GroupSummary] = []
-        /// Brokers that did not answer, so that their numbers are missing; ascending by id.
+        /// Brokers that did not answer and whose data is therefore missing, ascending by id.
         public var unreachable: [BrokerFailure] = []
 
         public init() {}
@@ -38,7 +38,6 @@ extension Admin {
 
     /// One line about a group.
     public struct GroupSummary: Message {
-        /// Its id.
         public var groupID = ""
         /// Kafka's name: `Stable`, `Empty` …
         public var state = ""
@@ -46,9 +45,8 @@ extension Admin {
         public var groupType = ""
         /// `consumer` for consumers; empty for a group of offsets only.
         public var protocolType = ""
-        /// Members.
         public var memberCount: Int32 = 0
-        /// The broker that keeps it.
+        /// The broker that coordinates it.
         public var coordinatorID = NodeID(0)
 
         public init() {}
@@ -65,9 +63,9 @@ extension Admin {
 
     /// Asks for everything about some groups.
     public struct GroupDescribeRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var groupIDs: [String] = []
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -92,9 +90,8 @@ extension Admin {
 
     /// Everything about a group but its offsets.
     public struct GroupDescription: Message {
-        /// Its id.
         public var groupID = ""
-        /// Kafka's name.
+        /// The group's state, by Kafka's name for it.
         public var state = ""
         /// `classic`, `consumer` or `share`.
         public var groupType = ""
@@ -102,13 +99,13 @@ extension Admin {
         public var protocolType = ""
         /// The assignor in use.
         public var protocolName = ""
-        /// The broker that keeps it.
+        /// The broker that coordinates it.
         public var coordinatorID = NodeID(0)
-        /// Classic: generation; otherwise the group epoch.
+        /// The generation of a classic group, or the group epoch of the other types.
         public var generation: Int32 = 0
         /// Ascending by member id.
         public var members: [GroupMember] = []
-        /// Why there is nothing about this id.
+        /// Why this id could not be described.
         public var error: RPCError?
 
         public init() {}
@@ -130,11 +127,10 @@ extension Admin {
     public struct GroupMember: Message {
         /// Given by the coordinator.
         public var memberID = ""
-        /// Of a static member (KIP-345); else empty.
+        /// The instance id of a static member (KIP-345); empty for other members.
         public var groupInstanceID = ""
-        /// As the client calls itself.
+        /// The `client.id` that the client sent.
         public var clientID = ""
-        /// Its address.
         public var clientHost = ""
         /// What it reads, ascending by topic.
         public var assignment: [TopicPartitions] = []
@@ -152,7 +148,6 @@ extension Admin {
 
     /// Partitions of one topic.
     public struct TopicPartitions: Message {
-        /// Its name.
         public var topic = ""
         /// Ascending. In a selection empty means all.
         public var partitions: [PartitionIndex] = []
@@ -169,9 +164,9 @@ extension Admin {
     public struct GroupLagRequest: Message {
         /// Empty asks for all.
         public var groupIDs: [String] = []
-        /// Only in these; empty for all.
+        /// Limits the result to these topics; empty means all.
         public var topics: [String] = []
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -185,7 +180,7 @@ extension Admin {
 
     /// Lag by group and partition.
     public struct GroupLagResponse: Message {
-        /// In the order asked; all: ascending by id.
+        /// In the order requested, or ascending by id if all groups were requested.
         public var groups: [GroupLag] = []
 
         public init() {}
@@ -197,18 +192,17 @@ extension Admin {
 
     /// How far one group is behind.
     public struct GroupLag: Message {
-        /// Its id.
         public var groupID = ""
-        /// Kafka's name.
+        /// The group's state, by Kafka's name for it.
         public var state = ""
-        /// Every partition of the topics that the group has committed offsets for or that its members are assigned; by topic,
-        /// then index.
+        /// Every partition of the topics that the group has committed offsets for or is assigned, by topic and then
+        /// index.
         public var partitions: [PartitionLag] = []
-        /// Sum over the partitions whose lag is known; −1 where that of none is.
+        /// The sum over the partitions whose lag is known; −1 if no partition's lag is known.
         public var recordLag: Int64 = 0
         /// The largest that is known; −1 where none is.
         public var timeLagMilliseconds: Int64 = 0
-        /// Why there is nothing about this id.
+        /// Why this id could not be described.
         public var error: RPCError?
 
         public init() {}
@@ -225,9 +219,7 @@ extension Admin {
 
     /// How far a group is behind in one partition.
     public struct PartitionLag: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// nil while nothing is committed.
         public var committedOffset: Offset?
@@ -239,11 +231,11 @@ extension Admin {
         public var recordLag: Int64?
         /// Age of the first unread record, by its timestamp; 0 when there is none, nil when it is not known.
         public var timeLagMilliseconds: Int64?
-        /// Who reads it; empty when nobody does.
+        /// The member that consumes the partition; empty if there is none.
         public var memberID = ""
-        /// Of that member.
+        /// That member's client id.
         public var clientID = ""
-        /// Of that member.
+        /// That member's host.
         public var clientHost = ""
         /// Why numbers are missing.
         public var error: RPCError?
@@ -267,15 +259,13 @@ extension Admin {
 
     /// Moves the committed offsets of a group that has no members.
     public struct GroupOffsetResetRequest: Message {
-        /// Its id.
         public var groupID = ""
         /// Which partitions; empty takes all of the topics that the group has committed offsets for.
         public var selection: [TopicPartitions] = []
-        /// Where to.
         public var target = OffsetTarget()
         /// Says what would be committed, commits nothing.
         public var validateOnly = false
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -291,27 +281,27 @@ extension Admin {
 
     /// What an offset reset aims at.
     public enum OffsetTargetKind: UInt32, MessageEnum {
-        /// Refused.
+        /// Not set; the request is refused.
         case unspecified = 0
         /// The log start.
         case earliest = 1
         /// The high watermark.
         case latest = 2
-        /// `offset`, moved into the log where it lies outside.
+        /// `offset`, clamped to the log's range.
         case offset = 3
         /// First record at or after `timestamp`.
         case timestamp = 4
-        /// `shiftBy` records from the committed offset, moved into the log.
+        /// `shiftBy` records from the committed offset, clamped to the log's range.
         case shiftBy = 5
         /// First record younger than `durationMilliseconds`.
         case duration = 6
-        /// The committed offset, moved into the log where it fell out.
+        /// The committed offset, clamped to the log's range.
         case current = 7
     }
 
     /// Where an offset reset moves to.
     public struct OffsetTarget: Message {
-        /// Which of the values counts.
+        /// Selects which of the other fields applies.
         public var kind = OffsetTargetKind.unspecified
         /// For `offset`.
         public var offset = Offset(0)
@@ -333,7 +323,7 @@ extension Admin {
         }
     }
 
-    /// What became of each partition.
+    /// The outcome for each partition.
     public struct GroupOffsetResetResponse: Message {
         /// By topic, then index.
         public var partitions: [OffsetReset] = []
@@ -347,15 +337,13 @@ extension Admin {
 
     /// What was, or would be, committed for one partition.
     public struct OffsetReset: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// nil when nothing was committed.
         public var previousOffset: Offset?
         /// Committed now.
         public var newOffset = Offset(0)
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}
@@ -371,11 +359,11 @@ extension Admin {
 
     /// Deletes groups that have no members, with their offsets; each succeeds or fails alone.
     public struct GroupDeleteRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var groupIDs: [String] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -387,7 +375,7 @@ extension Admin {
         }
     }
 
-    /// What became of each group, in the order asked.
+    /// The outcome for each group, in the order asked.
     public struct GroupDeleteResponse: Message {
         /// In the order asked.
         public var groups: [GroupOutcome] = []
@@ -399,11 +387,10 @@ extension Admin {
         }
     }
 
-    /// What became of one group.
+    /// The outcome for one group.
     public struct GroupOutcome: Message {
-        /// Its id.
         public var groupID = ""
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}

@@ -6,7 +6,7 @@ extension Admin {
     /// Changes where the replicas of partitions are (Kafka's AlterPartitionReassignments); each succeeds or fails
     /// alone. Data is copied first; old replicas go when the new ones are in sync.
     public struct PartitionMoveRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var moves: [PartitionMove] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -21,9 +21,7 @@ extension Admin {
 
     /// Where one partition is to be.
     public struct PartitionMove: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// The first is the preferred leader; empty cancels a move that is under way.
         public var replicas: [NodeID] = []
@@ -37,7 +35,7 @@ extension Admin {
         }
     }
 
-    /// What became of each partition, in the order asked.
+    /// The outcome for each partition, in the order asked.
     public struct PartitionMoveResponse: Message {
         /// In the order asked.
         public var moves: [PartitionMoveOutcome] = []
@@ -49,19 +47,17 @@ extension Admin {
         }
     }
 
-    /// What became, or under `validateOnly` would become, of one partition.
+    /// The outcome for one partition. Under `validateOnly` it is the outcome that would result.
     public struct PartitionMoveOutcome: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// Before.
+        /// The replicas before the move.
         public var previousReplicas: [NodeID] = []
-        /// As they will be when the data is there.
+        /// The replicas once the move is complete.
         public var replicas: [NodeID] = []
         /// Size of the log that each added replica copies; 0 where its leader did not say.
         public var byteCount: Int64 = 0
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}
@@ -76,9 +72,9 @@ extension Admin {
         }
     }
 
-    /// Asks which replicas are on their way (Kafka's ListPartitionReassignments).
+    /// Asks which partition moves are in progress (Kafka's ListPartitionReassignments).
     public struct PartitionMoveListRequest: Message {
-        /// Only of these; empty gives all.
+        /// Limits the result to these topics; empty means all.
         public var topics: [String] = []
 
         public init() {}
@@ -105,15 +101,13 @@ extension Admin {
 
     /// One move under way.
     public struct PartitionMoveProgress: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// As they will be afterwards.
+        /// The replicas once the move is complete.
         public var replicas: [NodeID] = []
-        /// They copy.
+        /// The new replicas, which are copying the log.
         public var addingReplicas: [NodeID] = []
-        /// They go when those have copied.
+        /// The replicas that are removed once the new ones have caught up.
         public var removingReplicas: [NodeID] = []
         /// Bytes to copy in all: the size of the leader's log times the number of added replicas.
         public var byteCount: Int64 = 0
@@ -135,9 +129,9 @@ extension Admin {
 
     /// Makes partitions change their leader (Kafka's ElectLeaders); each succeeds or fails alone.
     public struct LeaderElectRequest: Message {
-        /// Which; a topic without indices stands for all of its partitions; empty for all of the cluster.
+        /// The partitions to elect. A topic without indexes means all its partitions; an empty list means the whole
+        /// cluster.
         public var partitions: [TopicPartitions] = []
-        /// How.
         public var type = LeaderElectionType.unspecified
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -151,9 +145,9 @@ extension Admin {
         }
     }
 
-    /// Who may become leader.
+    /// Which replicas may become leader.
     public enum LeaderElectionType: UInt32, MessageEnum {
-        /// Not said: refused.
+        /// Not set; the request is refused.
         case unspecified = 0
         /// The first of the replicas, where it is in sync and does not lead.
         case preferred = 1
@@ -161,9 +155,9 @@ extension Admin {
         case unclean = 2
     }
 
-    /// What became of each partition.
+    /// The outcome for each partition.
     public struct LeaderElectResponse: Message {
-        /// Ascending by topic name, then index; of those not named, only where something was done or failed.
+        /// Ascending by topic name, then index. Partitions that were not named appear only if they changed or failed.
         public var partitions: [LeaderElectOutcome] = []
 
         public init() {}
@@ -173,17 +167,15 @@ extension Admin {
         }
     }
 
-    /// What became, or under `validateOnly` would become, of one partition.
+    /// The outcome for one partition. Under `validateOnly` it is the outcome that would result.
     public struct LeaderElectOutcome: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// −1 where there was none.
+        /// The leader before the election; −1 if there was none.
         public var previousLeaderID = NodeID(0)
-        /// Afterwards; −1 where there is none.
+        /// The leader after the election; −1 if there is none.
         public var leaderID = NodeID(0)
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}

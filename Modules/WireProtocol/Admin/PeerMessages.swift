@@ -5,9 +5,9 @@ public import Primitives
 extension Admin {
     /// Asks a broker what it alone knows: its process, its disk, its partitions.
     public struct BrokerStateRequest: Message {
-        /// Partitions of these only; empty gives those of all.
+        /// Limits `partitions` to these topics; empty means all.
         public var topics: [String] = []
-        /// Else the totals only.
+        /// Whether to list the partitions as well as the totals.
         public var includesPartitions = false
 
         public init() {}
@@ -28,9 +28,9 @@ extension Admin {
         public var wallClock = Timestamp(0)
         /// Size of all its logs.
         public var byteCount: Int64 = 0
-        /// Room on its disk; nil where the file system did not say.
+        /// The free space on the broker's disk; nil if the file system did not report it.
         public var freeByteCount: Int64?
-        /// Where it stores.
+        /// The directory that holds the broker's logs.
         public var logDirectory = ""
         /// First record of the metadata log that it does not know yet.
         public var imageOffset = Offset(0)
@@ -53,25 +53,23 @@ extension Admin {
 
     /// One replica as its broker has it.
     public struct ReplicaState: Message {
-        /// Its topic's id.
         public var topicID = TopicID.zero
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// It leads; else its high watermark is what its leader last told.
+        /// Whether this replica leads. A follower's high watermark is the last one that its leader sent.
         public var isLeader = false
         /// First offset that can be read.
         public var logStartOffset = Offset(0)
         /// First offset that consumers do not see yet.
         public var highWatermark = Offset(0)
-        /// The next record gets it.
+        /// The offset that the next record will get.
         public var logEndOffset = Offset(0)
         /// Size of its log.
         public var byteCount: Int64 = 0
-        /// Its log takes no records.
+        /// Whether the log has failed and accepts no records.
         public var isFailed = false
-        /// From producers, smoothed; of leaders only.
+        /// The smoothed rate from producers; set for leaders only.
         public var bytesInPerSecond: Int64 = 0
-        /// To consumers, smoothed.
+        /// The smoothed rate to consumers.
         public var bytesOutPerSecond: Int64 = 0
         /// First offset that consumers of committed records do not see yet.
         public var lastStableOffset = Offset(0)
@@ -95,7 +93,7 @@ extension Admin {
 
     /// Asks the leaders of partitions for offsets and times.
     public struct OffsetLookupRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var lookups: [OffsetLookup] = []
 
         public init() {}
@@ -107,9 +105,7 @@ extension Admin {
 
     /// One question about one partition.
     public struct OffsetLookup: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// Find the first record at or after this time.
         public var timestamp: Timestamp?
@@ -144,11 +140,11 @@ extension Admin {
         public var logStartOffset = Offset(0)
         /// First offset that consumers do not see yet.
         public var highWatermark = Offset(0)
-        /// Of the first record at or after the time or the offset; nil where there is none.
+        /// The offset of the first record at or after the requested time or offset; nil if there is none.
         public var offset: Offset?
-        /// Of the first record at or after the offset; nil where there is none.
+        /// The timestamp of the first record at or after the requested offset; nil if there is none.
         public var timestamp: Timestamp?
-        /// Nothing was found out.
+        /// Why the lookup failed.
         public var error: RPCError?
         /// First offset that consumers of committed records do not see yet.
         public var lastStableOffset = Offset(0)

@@ -3,11 +3,11 @@
 public import Primitives
 
 extension Admin {
-    /// What the topics of the cluster must be like: rules that the controllers check whenever a topic is made or changed.
+    /// A set of rules for topics, which the controllers check whenever a topic is created or changed.
     public struct TopicPolicy: Message {
         /// 1 to 249 of `[a-zA-Z0-9._-]`; refusals name it.
         public var name = ""
-        /// `payments.*` for topics that begin so, the name of one, or `*` for all, as is nothing.
+        /// The topics covered: a prefix such as `payments.*`, one topic's name, or `*` or empty for all.
         public var topics = ""
         /// Ascending by subject, each subject once.
         public var rules: [PolicyRule] = []
@@ -44,9 +44,9 @@ extension Admin {
         public var policy = ""
         /// Subject of the rule.
         public var subject = ""
-        /// The whole of it in a sentence.
+        /// One sentence that describes the violation.
         public var message = ""
-        /// What the subject could be instead; empty where only people can say.
+        /// A value that would satisfy the rule; empty if none can be suggested.
         public var validValue = ""
 
         public init() {}
@@ -67,7 +67,6 @@ extension Admin {
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// All of them.
     public struct PolicyListResponse: Message {
         /// Ascending by name.
         public var policies: [TopicPolicy] = []
@@ -79,11 +78,11 @@ extension Admin {
         }
     }
 
-    /// Sets and removes policies: all that is asked, or nothing.
+    /// Sets and removes policies, atomically.
     public struct PolicyAlterRequest: Message {
-        /// Each new, or in place of the one of its name.
+        /// The policies to set. Each replaces the policy of the same name, if there is one.
         public var policies: [TopicPolicy] = []
-        /// Names.
+        /// The names of the policies to remove.
         public var removed: [String] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -97,18 +96,17 @@ extension Admin {
         }
     }
 
-    /// Done.
     public struct PolicyAlterResponse: Message {
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Asks what breaks the policies: a planned topic, or the topics that there are.
+    /// Checks a planned topic, or the existing topics, against the policies.
     public struct PolicyTestRequest: Message {
-        /// nil: those that there are.
+        /// The planned topic; nil checks the existing topics.
         public var topic: NewTopic?
-        /// Policies that are planned, each in place of the one of its name.
+        /// Planned policies. Each replaces the policy of the same name for this check.
         public var planned: [TopicPolicy] = []
 
         public init() {}

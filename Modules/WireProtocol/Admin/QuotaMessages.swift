@@ -3,11 +3,11 @@
 public import Primitives
 
 extension Admin {
-    /// One part of whom a quota is for.
+    /// One component of the entity that a quota applies to.
     public struct QuotaEntityPart: Message {
         /// `user`, `client-id` or `ip`.
         public var type = ""
-        /// nil: whoever has no quota by name.
+        /// The entity's name; nil is the default for entities without a quota of their own.
         public var name: String?
 
         public init() {}
@@ -21,9 +21,8 @@ extension Admin {
     /// One limit; the keys are Kafka's: `producer_byte_rate`, `consumer_byte_rate`, `request_percentage`,
     /// `controller_mutation_rate`, `connection_creation_rate`.
     public struct QuotaLimit: Message {
-        /// Which.
         public var key = ""
-        /// In the key's unit, a second; nil in an alteration: take it away.
+        /// The limit per second, in the key's unit. In an alteration, nil removes the limit.
         public var limit: Double?
 
         public init() {}
@@ -56,7 +55,6 @@ extension Admin {
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// All of them.
     public struct QuotaListResponse: Message {
         /// By user, then client id, then address.
         public var quotas: [QuotaInfo] = []
@@ -68,7 +66,7 @@ extension Admin {
         }
     }
 
-    /// Changes quotas of one entity: all that is asked, or nothing.
+    /// Changes the quotas of one entity, atomically.
     public struct QuotaAlterRequest: Message {
         /// A user, a client id, both, or an address.
         public var entity: [QuotaEntityPart] = []
@@ -86,7 +84,6 @@ extension Admin {
         }
     }
 
-    /// Done.
     public struct QuotaAlterResponse: Message {
         public init() {}
 

@@ -5,7 +5,7 @@ public import Primitives
 extension Admin {
     /// Asks which topics there are.
     public struct TopicListRequest: Message {
-        /// Only these; empty gives all.
+        /// Limits the result to these names; empty means all.
         public var names: [String] = []
         /// Also topics whose name begins with `__`.
         public var includesInternal = false
@@ -22,7 +22,7 @@ extension Admin {
     public struct TopicListResponse: Message {
         /// Ascending by name.
         public var topics: [TopicSummary] = []
-        /// Brokers that did not answer, so that their numbers are missing; ascending by id.
+        /// Brokers that did not answer and whose data is therefore missing, ascending by id.
         public var unreachable: [BrokerFailure] = []
 
         public init() {}
@@ -35,25 +35,24 @@ extension Admin {
 
     /// One line about a topic.
     public struct TopicSummary: Message {
-        /// Its name.
         public var name = ""
         /// Its id (KIP-516).
         public var topicID = TopicID.zero
-        /// Kept by the cluster for itself.
+        /// Whether the cluster uses the topic for its own data.
         public var isInternal = false
-        /// Partitions.
         public var partitionCount: Int32 = 0
         /// Replicas a partition should have.
         public var replicationFactor: Int16 = 0
-        /// Size of the leaders' logs; −1 where one of them did not say.
+        /// The size of the leaders' logs; −1 if a leader did not report it.
         public var byteCount: Int64 = 0
-        /// High watermark less log start over all partitions: an upper bound where logs are compacted. −1 as above.
+        /// The sum of high watermark minus log start over all partitions, which is an upper bound for compacted logs;
+        /// −1 if a leader did not report it.
         public var recordCount: Int64 = 0
         /// `delete`, `compact` or both.
         public var cleanupPolicy = ""
-        /// Fewer in-sync than assigned replicas, or no leader that answers.
+        /// The number of partitions with fewer in-sync than assigned replicas, or without a leader that answers.
         public var underReplicatedPartitionCount: Int32 = 0
-        /// Why there is nothing about this name.
+        /// Why this topic could not be described.
         public var error: RPCError?
 
         public init() {}
@@ -98,11 +97,9 @@ extension Admin {
 
     /// Everything about a topic.
     public struct TopicDescription: Message {
-        /// Its name.
         public var name = ""
-        /// Its id.
         public var topicID = TopicID.zero
-        /// Kept by the cluster for itself.
+        /// Whether the cluster uses the topic for its own data.
         public var isInternal = false
         /// Replicas a partition should have.
         public var replicationFactor: Int16 = 0
@@ -110,7 +107,7 @@ extension Admin {
         public var partitions: [PartitionInfo] = []
         /// Every topic config, ascending by name.
         public var configs: [ConfigEntry] = []
-        /// Why there is nothing about this name.
+        /// Why this topic could not be described.
         public var error: RPCError?
 
         public init() {}
@@ -128,23 +125,20 @@ extension Admin {
 
     /// The state of one partition.
     public struct PartitionInfo: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its topic's id.
         public var topicID = TopicID.zero
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// −1 while there is none.
+        /// The leader; −1 while there is none.
         public var leaderID = NodeID(0)
-        /// Counts its leaders.
+        /// Increases with every change of leader.
         public var leaderEpoch = LeaderEpoch(0)
-        /// Counts all its changes.
+        /// Increases with every change of the partition's state.
         public var partitionEpoch = PartitionEpoch(0)
         /// As assigned; the first is the preferred leader.
         public var replicas: [NodeID] = []
         /// The ISR.
         public var inSyncReplicas: [NodeID] = []
-        /// KIP-966.
+        /// The replicas outside the ISR that can still safely become leader (KIP-966).
         public var eligibleLeaderReplicas: [NodeID] = []
         /// On nodes or disks that are gone.
         public var offlineReplicas: [NodeID] = []
@@ -154,7 +148,7 @@ extension Admin {
         public var highWatermark = Offset(0)
         /// First offset that read_committed does not see yet.
         public var lastStableOffset = Offset(0)
-        /// The next record gets it.
+        /// The offset that the next record will get.
         public var logEndOffset = Offset(0)
         /// Size of the leader's log.
         public var byteCount: Int64 = 0
@@ -162,11 +156,11 @@ extension Admin {
         public var logDirectory = ""
         /// Why offsets and size are missing.
         public var error: RPCError?
-        /// They copy, and become replicas when they are in sync.
+        /// The new replicas of a move, which are still copying the log.
         public var addingReplicas: [NodeID] = []
-        /// They go when the added ones are in sync.
+        /// The replicas that are removed once the new ones are in sync.
         public var removingReplicas: [NodeID] = []
-        /// Who led last, of a partition that has no leader and nobody eligible.
+        /// The last leader of a partition that has neither a leader nor an eligible replica.
         public var lastKnownLeaderID: NodeID?
 
         public init() {}
@@ -197,11 +191,10 @@ extension Admin {
 
     /// Asks for the state of partitions.
     public struct PartitionListRequest: Message {
-        /// Only of these; empty gives all.
+        /// Limits the result to these topics; empty means all.
         public var topics: [String] = []
-        /// Which of them.
         public var filter = PartitionFilter.unspecified
-        /// Also of internal topics.
+        /// Whether to include the partitions of internal topics.
         public var includesInternal = false
 
         public init() {}
@@ -225,7 +218,7 @@ extension Admin {
         case offline = 3
         /// Replicas are being added or removed.
         case moving = 4
-        /// Led by another than the first of their replicas.
+        /// Led by a replica other than the first.
         case notPreferred = 5
     }
 
@@ -243,11 +236,11 @@ extension Admin {
 
     /// Creates topics; each succeeds or fails alone.
     public struct TopicCreateRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var topics: [NewTopic] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
-        /// An exception that was approved: no policy counts. For nodes and super users only.
+        /// Skips the topic policies, for an approved exception. Only nodes and super users may set it.
         public var ignoresPolicies = false
 
         public init() {}
@@ -269,7 +262,7 @@ extension Admin {
         public var replicationFactor: Int16 = 0
         /// What differs from the defaults.
         public var configs: [ConfigSetting] = []
-        /// Empty lets the controller place; else all partitions.
+        /// The replicas of every partition; empty lets the controller place them.
         public var assignments: [ReplicaAssignment] = []
 
         public init() {}
@@ -285,7 +278,6 @@ extension Admin {
 
     /// Replicas of one partition, chosen by hand.
     public struct ReplicaAssignment: Message {
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// The first is the preferred leader.
         public var replicas: [NodeID] = []
@@ -313,7 +305,7 @@ extension Admin {
         }
     }
 
-    /// What became of each topic, in the order asked.
+    /// The outcome for each topic, in the order asked.
     public struct TopicCreateResponse: Message {
         /// In the order asked.
         public var topics: [TopicOutcome] = []
@@ -325,19 +317,18 @@ extension Admin {
         }
     }
 
-    /// What became, or under `validateOnly` would become, of one topic.
+    /// The outcome for one topic. Under `validateOnly` it is the outcome that would result.
     public struct TopicOutcome: Message {
-        /// Its name.
         public var name = ""
         /// Zero when nothing was created.
         public var topicID = TopicID.zero
-        /// Afterwards.
+        /// The number of partitions after the change.
         public var partitionCount: Int32 = 0
-        /// Afterwards.
+        /// The replication factor after the change.
         public var replicationFactor: Int16 = 0
         /// Set on the topic, afterwards.
         public var configs: [ConfigSetting] = []
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}
@@ -354,7 +345,7 @@ extension Admin {
 
     /// Changes configs or adds partitions; each topic succeeds or fails alone.
     public struct TopicAlterRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var topics: [TopicAlteration] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
@@ -369,11 +360,9 @@ extension Admin {
 
     /// Changes to one topic, all or none.
     public struct TopicAlteration: Message {
-        /// Its name.
         public var name = ""
-        /// Config changes.
         public var configs: [ConfigAlteration] = []
-        /// The new total; only ever more.
+        /// The new total number of partitions, which can only grow.
         public var partitionCount: Int32?
 
         public init() {}
@@ -385,7 +374,7 @@ extension Admin {
         }
     }
 
-    /// What became of each topic, in the order asked.
+    /// The outcome for each topic, in the order asked.
     public struct TopicAlterResponse: Message {
         /// In the order asked.
         public var topics: [TopicOutcome] = []
@@ -412,7 +401,7 @@ extension Admin {
         }
     }
 
-    /// What became of each topic, in the order asked; counts are as before the deletion.
+    /// The outcome for each topic, in the order asked; counts are as before the deletion.
     public struct TopicDeleteResponse: Message {
         /// In the order asked.
         public var topics: [TopicOutcome] = []
@@ -426,11 +415,11 @@ extension Admin {
 
     /// Deletes the oldest records of partitions (Kafka's DeleteRecords).
     public struct TopicTrimRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var partitions: [PartitionTrim] = []
         /// Checks everything, changes nothing.
         public var validateOnly = false
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -444,9 +433,7 @@ extension Admin {
 
     /// Up to where to trim one partition.
     public struct PartitionTrim: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
         /// First offset to keep; −1 is the high watermark.
         public var beforeOffset = Offset(0)
@@ -460,7 +447,7 @@ extension Admin {
         }
     }
 
-    /// What became of each partition, in the order asked.
+    /// The outcome for each partition, in the order asked.
     public struct TopicTrimResponse: Message {
         /// In the order asked.
         public var partitions: [PartitionTrimOutcome] = []
@@ -472,17 +459,15 @@ extension Admin {
         }
     }
 
-    /// What became, or would become, of one partition.
+    /// The outcome for one partition. Under `validateOnly` it is the outcome that would result.
     public struct PartitionTrimOutcome: Message {
-        /// Its topic's name.
         public var topic = ""
-        /// Its index.
         public var partition = PartitionIndex(0)
-        /// Before.
+        /// The log start offset before the trim.
         public var previousLogStartOffset = Offset(0)
-        /// Afterwards.
+        /// The log start offset after the trim.
         public var logStartOffset = Offset(0)
-        /// Nothing was removed.
+        /// Why the trim failed. If set, nothing was removed.
         public var error: RPCError?
 
         public init() {}

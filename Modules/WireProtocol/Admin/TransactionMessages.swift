@@ -5,11 +5,11 @@ public import Primitives
 extension Admin {
     /// Asks which transactional ids there are.
     public struct TransactionListRequest: Message {
-        /// Only in these states, Kafka's names; empty gives all.
+        /// Limits the result to these states, by Kafka's names; empty means all.
         public var states: [String] = []
         /// Only transactions that began longer ago.
         public var olderThanMilliseconds: Int64?
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -38,9 +38,9 @@ extension Admin {
 
     /// Asks for everything about transactional ids.
     public struct TransactionDescribeRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var transactionalIDs: [String] = []
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -65,11 +65,10 @@ extension Admin {
 
     /// One transactional id at one moment.
     public struct TransactionDescription: Message {
-        /// Its id.
         public var transactionalID = ""
         /// Kafka's name: `Ongoing`, `PrepareCommit` …
         public var state = ""
-        /// Who its producer is.
+        /// The producer that holds the transactional id.
         public var producerID = ProducerID(0)
         public var producerEpoch = ProducerEpoch(0)
         /// How long a transaction may take.
@@ -80,9 +79,9 @@ extension Admin {
         public var updatedAt = Timestamp(0)
         /// Partitions of the open transaction.
         public var partitions: [TopicPartitions] = []
-        /// The broker that keeps it.
+        /// The broker that coordinates it.
         public var coordinatorID = NodeID(0)
-        /// Nothing was found out.
+        /// Why the lookup failed.
         public var error: RPCError?
 
         public init() {}
@@ -103,11 +102,11 @@ extension Admin {
 
     /// Aborts the ongoing transactions of ids and fences their producers.
     public struct TransactionAbortRequest: Message {
-        /// At least one.
+        /// Must not be empty.
         public var transactionalIDs: [String] = []
         /// Check, and change nothing.
         public var validateOnly = false
-        /// Only what this broker does itself; no other is asked.
+        /// Whether the broker handles only its own part, without asking other brokers.
         public var localOnly = false
 
         public init() {}
@@ -131,11 +130,10 @@ extension Admin {
         }
     }
 
-    /// What became of one id.
+    /// The outcome for one id.
     public struct TransactionOutcome: Message {
-        /// Its id.
         public var transactionalID = ""
-        /// Nothing was changed.
+        /// Why the operation failed. If set, nothing was changed.
         public var error: RPCError?
 
         public init() {}

@@ -4,11 +4,11 @@ public import Primitives
 
 /// What a producer or consumer says to a broker: methods 0x0500 to 0x05ff and their messages.
 public enum Clients {
-    /// A Kafka connection inside a call: each item from the client is one request of the Kafka protocol, header and body
-    /// in the attachment, without the size before them; the attachments of the broker's items, put together, are the
-    /// answers, each behind its size, in the order of the requests.
+    /// Carries a Kafka connection inside a call.
     ///
-    /// Addresses in the answers are those of the brokers' RPC endpoints: the session is a listener of its own.
+    /// The attachment of each client item is one Kafka request: header and body, without the size prefix. The
+    /// attachments of the broker's items, concatenated, are the size-prefixed responses, in request order. The session
+    /// acts as a listener of its own, so responses name the brokers' RPC endpoints.
     /// - SeeAlso: docs/decisions/0022-native-client.md
     public static let session = Method<SessionRequest, SessionResponse, SessionItem, SessionItem>(0x0501, "Session")
 
@@ -20,19 +20,19 @@ public enum Clients {
 }
 
 extension Clients {
-    /// Opens a session. Who asks says so in its ApiVersions request, as on any Kafka connection.
+    /// Opens a session. The client identifies itself in its ApiVersions request, as on any Kafka connection.
     public struct SessionRequest: Message {
         public init() {}
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Everything that matters is in the attachment.
+    /// An empty message; the Kafka bytes are in the attachment.
     public struct SessionItem: Message {
         public init() {}
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// The broker ended the session after its last answer: it stops, or the client said that no requests will follow.
+    /// Ends the session after the last response, because the broker is stopping or the client has finished.
     public struct SessionResponse: Message {
         public init() {}
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
@@ -40,7 +40,7 @@ extension Clients {
 }
 
 extension Catalogue {
-    /// Everything of the client catalogue.
+    /// The catalogue of the client methods.
     public static var clients: Catalogue {
         var catalogue = Catalogue()
         catalogue.add(Clients.session)

@@ -4,7 +4,7 @@ public import Primitives
 
 /// What a process is in the cluster.
 public enum NodeRole: UInt32, MessageEnum {
-    /// Not said; as `wantedRole`: any.
+    /// Not set. As `wantedRole` it means any role.
     case unspecified = 0
     /// A tool or an application.
     case client = 1
@@ -13,9 +13,9 @@ public enum NodeRole: UInt32, MessageEnum {
     case portal = 4
 }
 
-/// Who one end is and what it can take: the first message each way.
+/// The first message in each direction, with the sender's identity and limits.
 public struct Hello: Message {
-    /// Empty at a client that does not know it: any cluster will do.
+    /// The cluster id; empty if a client does not know it and accepts any cluster.
     public var clusterID = ""
     /// −1 at a client.
     public var nodeID = NodeID(0)
@@ -24,7 +24,7 @@ public struct Hello: Message {
     public var featureLevel = FeatureLevel(0)
     /// Lowest level this end speaks.
     public var featureLevelMin = FeatureLevel(0)
-    /// Who a client wants to reach.
+    /// The role of the node that a client wants to reach.
     public var wantedRole = NodeRole.unspecified
     /// Bytes of items the other end may send on a new call before it is granted more.
     public var streamCredit: UInt32 = 0
@@ -55,7 +55,7 @@ public struct Hello: Message {
 }
 
 extension Hello {
-    /// The hello of a tool that takes any node of any cluster, unless told which.
+    /// The hello of a tool. By default it accepts any node of any cluster.
     public static func client(clusterID: String = "", wants role: NodeRole = .unspecified) -> Hello {
         node(.none, role: .client, clusterID: clusterID, wants: role)
     }
@@ -89,7 +89,7 @@ public struct Credit: Message {
     }
 }
 
-/// Asks for a sign of life; the answer carries the same number.
+/// A liveness check; the answer carries the same nonce.
 public struct Ping: Message {
     public var nonce: UInt64 = 0
 
@@ -102,7 +102,7 @@ public struct Ping: Message {
 
 /// The sender is leaving.
 public struct Goaway: Message {
-    /// Calls above it are not served.
+    /// The last call that the sender will serve.
     public var lastStreamID: UInt64 = 0
     /// One sentence for people.
     public var reason = ""

@@ -19,10 +19,11 @@ struct SendWindow: Equatable, Sendable {
     }
 }
 
-/// What a receiver has granted, and when it grants more.
+/// Tracks the credit that a receiver has granted, and decides when to grant more.
 ///
-/// A window of one reader grants when half of it was taken: few frames, and the sender has the other half meanwhile. A
-/// shared window grants when half of what nobody holds was taken, else readers that stall would stop the others.
+/// A window with one reader grants once half of it has been consumed. That needs few frames, and the sender can use the
+/// other half meanwhile. A shared window grants once half of the part that no reader holds has been consumed; otherwise
+/// stalled readers would block the others.
 struct ReceiveWindow: Equatable, Sendable {
     private let size: Int
     private let isShared: Bool
@@ -39,14 +40,14 @@ struct ReceiveWindow: Equatable, Sendable {
     /// Received and not yet taken.
     var heldByteCount: Int { size - credit - taken }
 
-    /// False when the sender had no credit left.
+    /// Accounts for received bytes. Returns false if the sender had no credit left.
     mutating func receive(_ byteCount: Int) -> Bool {
         guard credit > 0 else { return false }
         credit -= byteCount
         return true
     }
 
-    /// How much to grant now; 0 as long as it is not worth a frame.
+    /// Accounts for consumed bytes. Returns the credit to grant now, or 0 if it is not yet worth a frame.
     mutating func take(_ byteCount: Int) -> Int {
         precondition(byteCount <= heldByteCount, "takes \(byteCount) of \(heldByteCount) held")
         taken += byteCount

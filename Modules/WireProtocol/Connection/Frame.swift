@@ -46,7 +46,7 @@ public struct FrameHeader: Equatable, Sendable {
 
     public var type: FrameType
     public var flags: FrameFlags
-    /// 0 but in a request.
+    /// The method of a request; 0 in all other frames.
     public var method: MethodID
     public var stream: StreamID
     /// 0: no deadline.
@@ -108,7 +108,7 @@ public struct FrameHeader: Equatable, Sendable {
         }
     }
 
-    /// Compares as many of the first four bytes as are there, so that a client of another protocol learns it at once.
+    /// Checks as many of the first four bytes as have arrived, so that a client of another protocol fails at once.
     static func checkMagic(_ bytes: SharedBytes, at position: Int) throws(RPCError) {
         for index in 0..<min(4, bytes.count - position) {
             let expected = UInt8(truncatingIfNeeded: magicAndVersion >> UInt32(24 - 8 * index))

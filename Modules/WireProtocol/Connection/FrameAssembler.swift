@@ -7,11 +7,11 @@ public import Primitives
 /// A frame inside one read is sliced; one that came in several reads is joined when its last byte is there, so that no
 /// memory is ever reserved by a length that was only claimed.
 public struct FrameAssembler: Sendable {
-    /// A slice below this part of its read is copied, else a small frame that is kept would keep the whole read.
+    /// A payload smaller than its read divided by this is copied, so that keeping it does not keep the whole read.
     static let sliceDivisorMax = 8
 
     private var queue = ByteQueue()
-    /// Parsed as soon as its bytes are there, and once.
+    /// The header of the next frame, parsed once as soon as it has arrived.
     private var header: FrameHeader?
 
     public init() {}

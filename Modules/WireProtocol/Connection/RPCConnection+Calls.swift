@@ -99,7 +99,7 @@ extension RPCConnection {
         remove(id)
     }
 
-    /// Tells that items worth `cost` left memory, so that the sender may send more.
+    /// Reports that items worth `cost` have been released, so the sender may send more.
     public mutating func taken(_ cost: Int, on id: StreamID) {
         // The items of a call that is over were granted back when it ended.
         guard var stream = streams[id] else { return }
@@ -128,7 +128,7 @@ extension RPCConnection {
             receiving: ReceiveWindow(size: limits.streamCredit), clientHasEnded: clientHasEnded)
     }
 
-    /// What the peer said it takes, and what every receiver takes as a message.
+    /// Checks `payload` against the peer's frame limit and the message limit that all nodes share.
     private func checkSize(_ payload: Payload, of name: String) throws(RPCError) {
         let frameBytesMax = Int(peer?.frameBytesMax ?? 0)
         guard payload.byteCount <= frameBytesMax else {
@@ -142,7 +142,7 @@ extension RPCConnection {
         }
     }
 
-    /// What is left as a frame says it: rounded up, so that the server never gives up before the caller.
+    /// The milliseconds until `deadline`, rounded up so that the server never gives up before the caller.
     private func remaining(until deadline: Instant, at now: Instant) throws(RPCError) -> UInt32 {
         guard deadline != .distantFuture else { return 0 }
         guard deadline > now else { throw RPCError(.deadlineExceeded, "the deadline passed before the call was sent") }

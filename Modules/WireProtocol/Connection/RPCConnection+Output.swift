@@ -45,7 +45,7 @@ extension RPCConnection {
         end(error)
     }
 
-    /// Ends without a word: the other end is gone or has spoken last.
+    /// Ends the connection without sending anything, because the peer is gone or has already closed it.
     public mutating func end(_ error: RPCError?) {
         guard phase != .closed else { return }
         phase = .closed
@@ -56,7 +56,7 @@ extension RPCConnection {
         events.append(.closed(error))
     }
 
-    /// Gives up on an end that asks without reading the answers.
+    /// Drops a peer that sends requests without reading the responses.
     mutating func checkUnflushed() {
         guard unflushedByteCount > limits.unflushedBytesMax else { return }
         end(RPCError(.overloaded, "\(unflushedByteCount) bytes wait for a peer that does not read"))
@@ -66,7 +66,7 @@ extension RPCConnection {
         stream.sending.isOpen && sending.isOpen && unflushedByteCount < limits.unflushedBytesHighWater
     }
 
-    /// Wakes every sender that can go on, first come first.
+    /// Wakes every sender that can continue, in the order in which they blocked.
     mutating func wakeBlocked() {
         guard !blocked.isEmpty, sending.isOpen, unflushedByteCount < limits.unflushedBytesHighWater else { return }
         let waiting = blocked

@@ -3,7 +3,7 @@
 public import Primitives
 
 extension RPCConnection {
-    /// Takes what a read delivered, cut anywhere.
+    /// Processes the bytes of one read, which may end anywhere in a frame.
     public mutating func receive(_ bytes: SharedBytes, at now: Instant) {
         guard phase != .closed, !bytes.isEmpty else { return }
         lastHeard = now
@@ -23,7 +23,7 @@ extension RPCConnection {
         checkUnflushed()
     }
 
-    /// Takes the end of the stream of bytes.
+    /// Handles the end of the peer's byte stream.
     public mutating func receiveEnd() {
         let isOrderly = peerIsLeaving && streams.isEmpty
         end(isOrderly ? nil : RPCError(.connectionLost, "the \(peer?.peerName ?? "peer") closed the connection"))
@@ -192,7 +192,7 @@ extension RPCConnection {
         events.append(.requestReceived(header.stream, method.id, frame.payload, deadline: deadline))
     }
 
-    /// Why a call that is well formed is not begun.
+    /// The error for a well-formed call that cannot be started now; nil if it can.
     private func refusal(of frame: Frame) -> RPCError? {
         if isLeaving {
             return RPCError(.unavailable, "the \(hello.peerName) is leaving", remedy: "Ask another node.")
@@ -229,7 +229,7 @@ extension RPCConnection {
         }
         streams[id] = stream
         events.append(.itemReceived(id, frame.payload, cost: cost))
-        // What was taken before may be worth a grant only now: readers that stall hold more of the window.
+        // Bytes consumed earlier may be worth a grant now, because the grant threshold drops as more bytes are held.
         grantConnection(0)
     }
 

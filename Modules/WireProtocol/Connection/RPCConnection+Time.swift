@@ -17,7 +17,7 @@ extension RPCConnection {
         return lastHeard.advanced(byMilliseconds: limits.pingAfterMilliseconds)
     }
 
-    /// Does what is due: gives up handshakes, deadlines and silent peers, sends pings.
+    /// Does what is due: times out handshakes, calls, partial frames and silent peers, and sends pings.
     public mutating func advance(to now: Instant) {
         switch phase {
         case .awaitingHello(let deadline):
@@ -51,7 +51,7 @@ extension RPCConnection {
         }
     }
 
-    /// Memory that a peer fills a byte at a time would be held for as long as it likes.
+    /// Closes the connection, because a peer that sends a frame a byte at a time could hold its memory indefinitely.
     private mutating func giveUpFrame() {
         close(
             RPCError(

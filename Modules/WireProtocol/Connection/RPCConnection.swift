@@ -26,7 +26,7 @@ public struct RPCConnection: Sendable {
         case endReceived(StreamID)
         /// At the client: the call is over, successfully.
         case responseReceived(StreamID, Payload)
-        /// The call is over. At the client: why it failed. At the server: why nobody waits for its answer any more.
+        /// The call has failed. At the client the error says why; at the server it says why the call was abandoned.
         case streamFailed(StreamID, RPCError)
         /// A `send` that returned false may be tried again.
         case writable(StreamID)
@@ -60,18 +60,18 @@ public struct RPCConnection: Sendable {
     let methods: [MethodID: MethodDescriptor]
 
     var phase: Phase
-    /// Who is at the other end; nil before its hello.
+    /// The peer's hello; nil until it has arrived.
     public internal(set) var peer: Hello?
-    /// False: only small frames are taken, so that a peer that has not proved who it is cannot fill the memory.
+    /// Whether the peer may send full-size frames. False keeps an unauthenticated peer from filling the memory.
     public var isPeerProved = true
-    /// What both ends speak; meaningful once `peer` is known.
+    /// The feature level that both ends support; meaningful once `peer` is known.
     public internal(set) var featureLevel = FeatureLevel.first
 
     var streams: [StreamID: Stream] = [:]
     /// Highest id opened here (client) or seen (server).
     var lastStream = StreamID.connection
     var requestByteCount = 0
-    /// No stream's deadline is earlier.
+    /// A lower bound on the deadlines of all streams.
     var earliestDeadline = Instant.distantFuture
     /// Streams whose `send` was refused, in that order.
     var blocked: [StreamID] = []
@@ -97,11 +97,11 @@ public struct RPCConnection: Sendable {
     /// Written into the outbox and not yet reported by `flushed`.
     public internal(set) var unflushedByteCount = 0
 
-    /// A fresh connection; a client's hello is at once in the output.
+    /// Creates a connection. A client's hello is put into the output at once.
     ///
     /// - Parameters:
-    ///   - roles: At a server: which `wantedRole` it answers to. Empty means the role in `hello`.
-    ///   - methods: The catalogue. A request for a method outside it is damage.
+    ///   - roles: The values of `wantedRole` that a server accepts. Empty means the role in `hello`.
+    ///   - methods: The catalogue. A request for a method outside it ends the connection.
     public init(
         _ side: Side, hello: Hello, roles: [NodeRole] = [], methods: [MethodDescriptor],
         limits: RPCLimits = RPCLimits(),
@@ -123,7 +123,7 @@ public struct RPCConnection: Sendable {
         if side == .client { write(.hello, Payload(own)) }
     }
 
-    /// No byte or command changes anything any more.
+    /// Whether the connection has ended. Further bytes and commands have no effect.
     public var isClosed: Bool { phase == .closed }
 
     /// Hellos were exchanged and the connection is not over.
@@ -152,7 +152,7 @@ public struct RPCConnection: Sendable {
         return outbox
     }
 
-    /// Tells that the socket took `byteCount` bytes of the output.
+    /// Reports that the socket took `byteCount` bytes of the output.
     public mutating func flushed(_ byteCount: Int) {
         precondition(byteCount <= unflushedByteCount, "flushed \(byteCount) of \(unflushedByteCount)")
         unflushedByteCount -= byteCount

@@ -9,7 +9,7 @@ extension Controller {
         public var command = ""
         /// The command, UTF-8 JSON.
         public var arguments = SharedBytes.empty
-        /// Decide and answer as if, and write nothing.
+        /// Runs the command and returns its outcome, but writes nothing.
         public var validateOnly = false
 
         public init() {}
@@ -21,15 +21,15 @@ extension Controller {
         }
     }
 
-    /// What became of a command.
+    /// The outcome for a command.
     public struct SubmitResponse: Message {
         /// Why it was not carried out; nil: it was.
         public var refusal: Refusal?
         /// The command's outcome, UTF-8 JSON.
         public var outcome = SharedBytes.empty
-        /// An image that holds the log up to here holds what the command led to.
+        /// A metadata image that has reached this offset includes the command's effects.
         public var nextOffset = Offset(0)
-        /// Of the active controller.
+        /// The active controller's term.
         public var term = Term(0)
 
         public init() {}
@@ -42,19 +42,18 @@ extension Controller {
         }
     }
 
-    /// Why the active controller, or one that is not, did not do what was asked.
+    /// Why a controller refused a request.
     public struct Refusal: Message {
-        /// What is in the way.
         public var reason = RefusalReason.unspecified
         /// The active controller as far as the answering one knows.
         public var leader: ControllerEndpoint?
         /// One sentence for people; empty where the reason says all.
         public var detail = ""
-        /// The limit that was met.
+        /// The limit that was exceeded.
         public var limit: Int64 = 0
-        /// What was measured against it.
+        /// The size that exceeded the limit.
         public var byteCount: Int64 = 0
-        /// What the disk said: its operation, target and number.
+        /// The disk error, if that was the cause.
         public var fault: Fault?
 
         public init() {}
@@ -75,21 +74,22 @@ extension Controller {
         case unspecified = 0
         /// Ask the active controller. Nothing was done.
         case notController = 1
-        /// Too many commands wait, `limit` of them. Nothing was done.
+        /// Too many commands are waiting; `limit` says how many. Nothing was done.
         case busy = 2
         /// No room on the disk. Nothing was done.
         case diskFull = 3
-        /// Nobody can decide now. Nothing was done.
+        /// The quorum cannot decide at the moment. Nothing was done.
         case unavailable = 4
         /// The records take `byteCount` bytes, `limit` are allowed. Nothing was done.
         case tooLarge = 5
-        /// Leadership was lost, or the deadline passed, while the command was on its way: it may or may not have happened.
+        /// Leadership was lost or the deadline passed while the command was in flight. It may or may not have been
+        /// applied.
         case outcomeUnknown = 6
         /// The controller knows no command of that name: it is older than the sender. Nothing was done.
         case unknownCommand = 7
         /// The arguments do not decode. Nothing was done.
         case invalidArguments = 8
-        /// The voters are not such that this can be done: `detail` says why. Nothing was done.
+        /// The current voters do not allow this change; `detail` says why. Nothing was done.
         case illegalVoterChange = 9
     }
 
@@ -99,7 +99,6 @@ extension Controller {
         public var operation = ""
         /// Path in the data folder.
         public var target = ""
-        /// The system's number.
         public var errno: Int32 = 0
 
         public init() {}

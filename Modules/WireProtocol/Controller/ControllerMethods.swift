@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What brokers and controllers ask of a controller: methods 0x0300 to 0x03ff and their messages.
+/// The methods that brokers and controllers call on a controller (0x0300 to 0x03ff), and their messages.
 ///
-/// A request that only the active controller can serve is answered with a `Refusal` that names it, not with an `RPCError`:
-/// the call worked, and what to do next is part of the answer.
+/// If only the active controller can serve a request, any other answers with a `Refusal` that names the active one.
+/// That is not an `RPCError`, because the call worked and the answer says what to do next.
 public enum Controller {
     /// Hands a command to the active controller.
     public static let submit = UnaryMethod<SubmitRequest, SubmitResponse>(0x0301, "Submit", isMutating: true)
@@ -12,7 +12,7 @@ public enum Controller {
         ServerStreamingMethod<FollowMetadataRequest, MetadataItem, FollowMetadataResponse>(0x0302, "FollowMetadata")
     /// Messages of the consensus from one voter or observer to another; one stream for each direction of a pair.
     public static let raft = ClientStreamingMethod<RaftRequest, RaftItem, RaftResponse>(0x0303, "Raft")
-    /// Who leads the quorum and how far everybody is.
+    /// Describes the quorum: its leader and the progress of each controller.
     public static let quorumInfo = UnaryMethod<QuorumInfoRequest, QuorumInfoResponse>(0x0304, "QuorumInfo")
     /// Makes a controller that follows the log a voter (KIP-853).
     public static let addVoter = UnaryMethod<AddVoterRequest, VoterResponse>(0x0305, "AddVoter", isMutating: true)
@@ -33,7 +33,7 @@ public enum Controller {
 }
 
 extension Catalogue {
-    /// Everything of the controller catalogue.
+    /// The catalogue of the controller methods.
     public static var controller: Catalogue {
         var catalogue = Catalogue()
         catalogue.add(Controller.submit)

@@ -5,7 +5,7 @@ public import Primitives
 extension Controller {
     /// Asks for the committed metadata from an offset on.
     public struct FollowMetadataRequest: Message {
-        /// Offset of the first record that the caller lacks; 0 has nothing.
+        /// The offset of the first record that the caller lacks; 0 if it has none.
         public var fromOffset = Offset(0)
 
         public init() {}
@@ -15,27 +15,28 @@ extension Controller {
         }
     }
 
-    /// One step of following.
+    /// One item of the `followMetadata` stream.
     ///
-    /// First comes a `status`. Where the log no longer has `fromOffset`, a snapshot follows in pieces; then `records`, each
-    /// beginning where the caller stands. A `status` also comes when the active controller changes and at least every
-    /// half second, so that silence means that the controller is gone.
+    /// A `status` comes first. If the log no longer contains `fromOffset`, a snapshot follows in pieces. Then come
+    /// `records`, each item continuing where the last one ended. A `status` also comes when the active controller
+    /// changes and at least every half second, so silence means that the controller is gone.
     public struct MetadataItem: Message {
         public var kind = MetadataItemKind.unspecified
-        /// Of the last record that this item leads to; of the answering controller in a status.
+        /// The term of the last record that this item leads to; in a status, the term of the answering controller.
         public var term = Term(0)
-        /// Offset after the last record that the caller has when it has taken this item; in a status, and in the pieces of a
-        /// snapshot, offset after the last committed record that the controller, or the snapshot, has.
+        /// The offset after the caller's last record once it has applied this item. In a status or a snapshot piece,
+        /// the offset after the last committed record of the controller or the snapshot.
         public var nextOffset = Offset(0)
         /// The active controller; nil while there is none.
         public var leader: ControllerEndpoint?
-        /// Snapshot: where the piece belongs.
+        /// In a snapshot piece, its position in the snapshot.
         public var position: Int64 = 0
-        /// Snapshot: of all pieces together.
+        /// In a snapshot piece, the size of the whole snapshot.
         public var byteCount: Int64 = 0
-        /// Status: the cluster, for a broker whose data folder is new.
+        /// In a status, the cluster id, which a broker with a new data folder needs.
         public var clusterID = ""
-        /// Status: who votes, ascending by id, so that whoever follows finds the controllers that came later.
+        /// In a status, the voters in ascending id order, so that the caller learns of controllers that were added
+        /// later.
         public var voters: [ControllerEndpoint] = []
 
         public init() {}
@@ -54,17 +55,17 @@ extension Controller {
 
     /// What an item brings.
     public enum MetadataItemKind: UInt32, MessageEnum {
-        /// Not said, or a kind of a newer controller, to be passed over.
+        /// Not set, or a kind that only a newer controller knows. The caller skips the item.
         case unspecified = 0
-        /// Who leads and how far the controller is; no attachment.
+        /// The active controller and the answering controller's progress; no attachment.
         case status = 1
         /// A piece of a snapshot (docs/formats/metadata.md) in the attachment.
         case snapshotPiece = 2
-        /// Record batches as they stand in the log in the attachment.
+        /// The attachment holds record batches exactly as they are in the log.
         case records = 3
     }
 
-    /// Ends the following: the controller is going away.
+    /// Ends the stream, because the controller is going away.
     public struct FollowMetadataResponse: Message {
         public init() {}
 

@@ -5,19 +5,19 @@ public import Primitives
 extension Controller {
     /// Opens the stream from one controller to another.
     public struct RaftRequest: Message {
-        /// Whom the sender takes the receiver for; another one refuses.
+        /// The node id that the sender expects the receiver to have. Any other node refuses the stream.
         public var recipient = NodeID(0)
-        /// Names the data folder of the sender for ever.
+        /// The permanent id of the sender's data folder.
         public var directory = TopicID.zero
-        /// Names this start of the sender: two live senders of one folder have different ones.
+        /// Identifies this start of the sender, so that two live processes with the same folder id can be told apart.
         public var incarnation = TopicID.zero
         /// Where the sender answers.
         public var endpoint = ControllerEndpoint()
-        /// The wall clock of the sender as it opens the stream; 0: not said.
+        /// The sender's wall clock when it opens the stream; 0 if not set.
         public var wallClock = Timestamp(0)
-        /// Of the data folder that the sender takes for the receiver's; another one refuses. Zero: whichever it is.
+        /// The data folder id that the sender expects the receiver to have; zero accepts any. A mismatch is refused.
         public var recipientDirectory = TopicID.zero
-        /// What the sender understands, ascending by name; empty: it does not say, as versions before this field.
+        /// The features that the sender supports, ascending by name; empty if its version does not report them.
         public var features: [SupportedFeature] = []
 
         public init() {}
@@ -62,7 +62,7 @@ extension Controller {
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// Asks how the quorum stands; only the active controller knows.
+    /// Asks for the state of the quorum, which only the active controller knows.
     public struct QuorumInfoRequest: Message {
         public init() {}
 
@@ -95,16 +95,16 @@ extension Controller {
         }
     }
 
-    /// How far one controller is.
+    /// The replication progress of one controller.
     public struct QuorumReplica: Message {
         public var endpoint = ControllerEndpoint()
-        /// Of its data folder.
+        /// The id of the controller's data folder.
         public var directory = TopicID.zero
         /// Offset after its last record, as far as the active controller knows.
         public var logEndOffset = Offset(0)
         /// When it last answered; −1 never.
         public var lastFetchTimestamp = Timestamp(0)
-        /// When it last had all that the active controller had; −1 never.
+        /// When it was last caught up with the active controller; −1 if never.
         public var lastCaughtUpTimestamp = Timestamp(0)
 
         public init() {}
@@ -122,7 +122,7 @@ extension Controller {
     public struct AddVoterRequest: Message {
         /// Where the new voter answers.
         public var endpoint = ControllerEndpoint()
-        /// Of its data folder.
+        /// The id of the new voter's data folder.
         public var directory = TopicID.zero
         /// Check and change nothing.
         public var validateOnly = false
@@ -139,7 +139,7 @@ extension Controller {
     /// Asks that a voter becomes an observer. It is answered when the change is committed.
     public struct RemoveVoterRequest: Message {
         public var nodeID = NodeID(0)
-        /// Of its data folder, so that a voter that was replaced meanwhile is not meant.
+        /// The id of the voter's data folder, so that a replacement with the same node id is not removed by mistake.
         public var directory = TopicID.zero
         /// Check and change nothing.
         public var validateOnly = false
@@ -153,11 +153,11 @@ extension Controller {
         }
     }
 
-    /// Asks that a voter is looked for at another address. It is answered when the change is committed.
+    /// Changes a voter's address. The response comes when the change is committed.
     public struct MoveVoterRequest: Message {
         /// The voter, and where it answers from now on.
         public var endpoint = ControllerEndpoint()
-        /// Of its data folder; zero takes the one that votes under the id.
+        /// The id of the voter's data folder; zero means the one that currently votes under the node id.
         public var directory = TopicID.zero
         /// Check and change nothing.
         public var validateOnly = false
@@ -173,7 +173,7 @@ extension Controller {
 
     /// Asks the active controller to hand over.
     public struct TransferLeadershipRequest: Message {
-        /// A voter.
+        /// The voter that is to become the active controller.
         public var nodeID = NodeID(0)
         /// Check and change nothing.
         public var validateOnly = false
@@ -186,9 +186,9 @@ extension Controller {
         }
     }
 
-    /// What became of a change of the quorum.
+    /// The outcome for a change of the quorum.
     public struct VoterResponse: Message {
-        /// Why it was not made; nil: it was, or, for a transfer, it has begun.
+        /// Why the change was refused; nil if it was made or, for a transfer, has begun.
         public var refusal: Refusal?
 
         public init() {}

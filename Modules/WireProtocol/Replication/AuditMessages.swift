@@ -3,9 +3,9 @@
 public import Primitives
 
 extension Replicas {
-    /// What a broker has for `__audit`. It sends the same again when it hears nothing.
+    /// A broker's records for `__audit`. The broker resends them if it gets no response.
     public struct KeepAuditRequest: Message {
-        /// Which start of which broker.
+        /// Identifies the broker and its current start.
         public var writer = ""
         /// JSON, in order; at least one.
         public var records: [SharedBytes] = []

@@ -5,9 +5,9 @@ public import Primitives
 extension Replicas {
     /// Opens the stream from a leader's shard to a follower.
     public struct PushRequest: Message {
-        /// Whom the sender takes the receiver for; another one refuses.
+        /// The node id that the sender expects the receiver to have. Any other node refuses the stream.
         public var recipient = NodeID(0)
-        /// The sender's registration with the controller.
+        /// The epoch of the sender's registration with the controller.
         public var brokerEpoch: Int64 = 0
         /// The sender's shard, from 0.
         public var shard: Int32 = 0
@@ -28,7 +28,7 @@ extension Replicas {
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
     }
 
-    /// What a leader tells about some of its partitions. Their batches are the attachment, in the order of the list.
+    /// A leader's updates for some of its partitions. The attachment holds their batches, in the order of the list.
     public struct AppendFrame: Message {
         public var partitions: [PartitionAppend] = []
 
@@ -70,11 +70,11 @@ extension Replicas {
         /// Epoch of the record before; −1 where none is known.
         public var previousEpoch = LeaderEpoch(0)
         public var order = AppendOrderKind.unspecified
-        /// With `cut` and `restart`: where to.
+        /// For `cut` and `restart`: the offset to truncate to or restart at.
         public var targetOffset = Offset(0)
-        /// With `cut`: the epoch whose end the target is.
+        /// For `cut`: the epoch that ends at the target offset.
         public var targetEpoch = LeaderEpoch(0)
-        /// With `cut` and `restart`: the end of the follower's log that the order is for.
+        /// For `cut` and `restart`: the follower's log end that the leader based the order on.
         public var endingOffset = Offset(0)
         public var endingEpoch = LeaderEpoch(0)
         public var highWatermark = Offset(0)
@@ -101,14 +101,14 @@ extension Replicas {
         }
     }
 
-    /// What the follower is to do. One that it does not know it answers with `failed`.
+    /// What the follower must do. A follower answers an unknown order with `failed`.
     public enum AppendOrderKind: UInt32, MessageEnum {
         case unspecified = 0
-        /// Append the batches; none only spread the news.
+        /// Append the batches. Without batches, the order only updates the high watermark and the log start.
         case append = 1
-        /// Only say whether the logs end alike.
+        /// Only report whether the follower's log ends where the leader expects.
         case compare = 2
-        /// Drop what is after an epoch's end.
+        /// Truncate the log to the end of an epoch.
         case cut = 3
         /// Drop everything and begin at another offset.
         case restart = 4
@@ -116,7 +116,7 @@ extension Replicas {
 
     /// A follower's answers. The first one of a stream comes at once and has no partitions.
     public struct AppendFrameReply: Message {
-        /// The follower's registration with the controller, which the leader names in proposals (KIP-903).
+        /// The epoch of the follower's registration, which the leader includes in ISR changes (KIP-903).
         public var brokerEpoch: Int64 = 0
         public var partitions: [PartitionAnswer] = []
 
@@ -132,16 +132,17 @@ extension Replicas {
     public struct PartitionAnswer: Message {
         public var topicID = TopicID.zero
         public var partitionIndex = PartitionIndex(0)
-        /// Of the append that is answered.
+        /// The leader epoch of the append being answered.
         public var leaderEpoch = LeaderEpoch(0)
         public var outcome = AppendOutcome.unspecified
-        /// With `diverged`.
+        /// Set with `diverged`.
         public var logStartOffset = Offset(0)
-        /// With `accepted` and `diverged`.
+        /// Set with `accepted` and `diverged`.
         public var logEndOffset = Offset(0)
-        /// With `accepted` and `diverged`: all before is on stable storage.
+        /// Set with `accepted` and `diverged`. All records before it are on stable storage.
         public var durableEndOffset = Offset(0)
-        /// With `diverged`: of the last record, −1 in a log that never had one. With `fenced`: the newer leader's.
+        /// With `diverged`, the epoch of the last record, or −1 if the log never had one. With `fenced`, the newer
+        /// leader's epoch.
         public var epoch = LeaderEpoch(0)
 
         public init() {}
@@ -158,7 +159,7 @@ extension Replicas {
         }
     }
 
-    /// What came of one partition's append. A leader treats one that it does not know as `failed`.
+    /// The result of one partition's append. A leader treats an unknown outcome as `failed`.
     public enum AppendOutcome: UInt32, MessageEnum {
         case unspecified = 0
         case accepted = 1

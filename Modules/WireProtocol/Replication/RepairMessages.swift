@@ -3,7 +3,7 @@
 public import Primitives
 
 extension Replicas {
-    /// Asks a replica for the batches of a part of a log that is damaged, or missing, at the one who asks.
+    /// Asks a replica for a range of batches that is damaged or missing in the caller's log.
     public struct FetchLogRequest: Message {
         public var topicID = TopicID.zero
         public var partitionIndex = PartitionIndex(0)
@@ -11,7 +11,7 @@ extension Replicas {
         public var startOffset = Offset(0)
         /// Offset after the last that is missing.
         public var endOffset = Offset(0)
-        /// Bound of the answer; a first batch larger than it comes whole.
+        /// The size limit of the response. The first batch is returned whole even if it is larger.
         public var byteCountMax: Int32 = 0
 
         public init() {}
@@ -25,21 +25,21 @@ extension Replicas {
         }
     }
 
-    /// Whole batches in the attachment, from the one that holds the start on; offsets, epochs and bytes as in the log.
+    /// The attachment holds whole batches exactly as in the log, starting with the one that contains `startOffset`.
     public struct FetchLogResponse: Message {
         public var outcome = FetchLogOutcome.unspecified
-        /// Offset after the last batch given, or after the damage. Short of the end asked for, the rest is to be asked for from
-        /// here.
+        /// The offset after the last batch returned, or after the damage. If it is before `endOffset`, the caller asks
+        /// for the rest from here.
         public var nextOffset = Offset(0)
         public var logStartOffset = Offset(0)
-        /// As this replica knows it. Batches after it are given too: whoever needs to know that they belong to the same
-        /// history compares leader epochs.
+        /// This replica's high watermark. Batches beyond it are returned too, so a caller that needs them to belong to
+        /// its own history must compare leader epochs.
         public var highWatermark = Offset(0)
         /// Where this replica's log ends.
         public var logEndOffset = Offset(0)
-        /// Of its last record, −1 in a log that never had one.
+        /// The epoch of the replica's last record; −1 if its log never had one.
         public var latestEpoch = LeaderEpoch(0)
-        /// It knows of no damage in its log.
+        /// Whether the replica knows of no damage in its log.
         public var isWhole = false
 
         public init() {}

@@ -2,19 +2,19 @@
 
 /// What the replicas of a partition say to each other: methods 0x0200 to 0x02ff and their messages.
 public enum Replicas {
-    /// One stream for each shard of a leading broker and each broker that follows it, opened by the leader. Frames arrive
-    /// in order; when the stream ends, both ends forget what was under way and the leader compares logs anew.
+    /// The replication stream, which a leader opens from each of its shards to each follower. Frames arrive in order.
+    /// When the stream ends, both ends forget what was in flight and the leader compares the logs again.
     public static let push = Method<PushRequest, PushResponse, AppendFrame, AppendFrameReply>(0x0201, "Push")
-    /// Batches of a part of a log, byte for byte, to mend what a disk has damaged.
+    /// Fetches a range of a log byte for byte, to repair disk damage.
     public static let fetchLog = UnaryMethod<FetchLogRequest, FetchLogResponse>(0x0202, "FetchLog")
-    /// Records for `__audit`, to its leader.
+    /// Sends audit records to the leader of `__audit`.
     public static let keepAudit = UnaryMethod<KeepAuditRequest, KeepAuditResponse>(0x0203, "KeepAudit")
     /// Records that failed schema validation, to the leader of their dead-letter topic.
     public static let appendDeadLetters = UnaryMethod<AppendDeadLettersRequest, AppendDeadLettersResponse>(
         0x0204, "AppendDeadLetters")
 
-    /// Batches in one frame, unless the first batch alone is larger: small enough that another partition's news is not
-    /// kept waiting, large enough that headers do not count.
+    /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
+    /// partitions, and large enough to make header overhead negligible.
     public static let frameByteCountMax = 1 << 20
 
     /// Every method above, ascending by id.
@@ -24,7 +24,7 @@ public enum Replicas {
 }
 
 extension Catalogue {
-    /// Everything of the replication catalogue.
+    /// The catalogue of the replication methods.
     public static var replication: Catalogue {
         var catalogue = Catalogue()
         catalogue.add(Replicas.push)

@@ -4,9 +4,9 @@ public import Primitives
 
 /// What brokers say to each other about transactions: methods 0x0400 to 0x04ff and their messages.
 public enum TransactionPeers {
-    /// From a transaction's coordinator to the leaders of its partitions, when it has ended.
+    /// Sent by a transaction's coordinator to the leaders of its partitions when the transaction ends.
     public static let writeMarkers = UnaryMethod<WriteMarkersRequest, WriteMarkersResponse>(0x0401, "WriteMarkers")
-    /// From a partition's leader to a transaction's coordinator, before the first batch (KIP-890).
+    /// Sent by a partition's leader to a transaction's coordinator before it appends the first batch (KIP-890).
     public static let verify = UnaryMethod<VerifyRequest, VerifyResponse>(0x0402, "VerifyTransaction")
 
     /// Every method above, ascending by id.
@@ -49,7 +49,7 @@ public enum TransactionPeers {
         }
     }
 
-    /// What became of each marker.
+    /// The outcome for each marker.
     public struct WriteMarkersResponse: Message {
         /// Kafka's code for each partition, in the order asked; 0 for a marker below the high watermark.
         public var errorCodes: [Int16] = []
@@ -66,9 +66,9 @@ public enum TransactionPeers {
         public var transactionalID = ""
         public var producerID = ProducerID(0)
         public var producerEpoch = ProducerEpoch(0)
-        /// At least one.
+        /// Must not be empty.
         public var partitions: [Partition] = []
-        /// Make them part of it (`transaction.version` 2).
+        /// Whether to add the partitions to the transaction (`transaction.version` 2).
         public var adds = false
 
         public init() {}
@@ -82,7 +82,7 @@ public enum TransactionPeers {
         }
     }
 
-    /// The coordinator's word on each partition.
+    /// The coordinator's result for each partition.
     public struct VerifyResponse: Message {
         /// Kafka's code for each partition, in the order asked; 0 for one that is part of the transaction.
         public var errorCodes: [Int16] = []

@@ -45,7 +45,7 @@ struct AccessCheck: ParsableCommand, NodeCommand {
 }
 
 extension AdminClient {
-    /// All that decides about access; a policy of nil lets everybody do everything.
+    /// The cluster's access policy and security state. A nil policy means that all access is allowed.
     fileprivate func accessControl() async throws -> (policy: AccessPolicy?, image: SecurityImage) {
         let answer = try await accessRules()
         guard answer.isEnforced else { return (nil, SecurityImage()) }

@@ -3,7 +3,7 @@
 import ArgumentParser
 import ClusterSecurity
 
-/// Whom rules are for.
+/// The principals that rules apply to.
 struct PrincipalOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
@@ -34,7 +34,7 @@ extension Principal.Kind {
     }
 }
 
-/// What rules are about.
+/// The resources that rules apply to.
 struct ResourceOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp("A topic; 'orders.*': all that begin so; '*': all.", valueName: "name"), completion: .topics)
@@ -69,7 +69,7 @@ struct ResourceOptions: ParsableArguments {
     }
 }
 
-/// Operations between commas.
+/// A comma-separated list of operations.
 struct OperationsArgument: ExpressibleByArgument, Sendable {
     static var allValueStrings: [String] { AccessOperation.allCases.map(\.word) }
 
@@ -82,7 +82,7 @@ struct OperationsArgument: ExpressibleByArgument, Sendable {
     }
 }
 
-/// What rules let somebody do, or keep somebody from.
+/// The operations that rules allow or deny.
 struct DeedOptions: ParsableArguments {
     @Flag(help: "All that a producer needs: write to --topic, and with --transactional-id transactions.")
     var produce = false
@@ -98,7 +98,7 @@ struct DeedOptions: ParsableArguments {
 
     var isEmpty: Bool { !produce && !consume && operation.isEmpty }
 
-    /// What is meant on a resource of the kind.
+    /// The selected operations that apply to a resource of `kind`.
     func operations(on kind: ResourceKind) -> [AccessOperation] {
         var operations = operation.flatMap(\.operations).filter { $0 == .all || kind.operations.contains($0) }
         if produce, kind == .topic || kind == .transactionalID { operations.append(.write) }
@@ -106,7 +106,7 @@ struct DeedOptions: ParsableArguments {
         return operations
     }
 
-    /// - Throws: where a resource gets no rule, or a producer or consumer would not work with those it gets.
+    /// - Throws: If a resource would get no rule, or if the rules would not be enough for a producer or consumer.
     func check(_ resources: ResourceOptions) throws {
         if produce || consume, resources.topic.isEmpty { throw ValidationError("Say which topics: --topic 'orders.*'") }
         if consume, resources.group.isEmpty {

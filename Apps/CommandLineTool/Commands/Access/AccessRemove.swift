@@ -27,12 +27,12 @@ struct AccessRemove: ParsableCommand, NodeCommand {
         if rules.subjects.principals.isEmpty, rules.resources.patterns.isEmpty {
             throw ValidationError("Say whose rules, or about what: --user, --role, --topic, --group, …")
         }
-        // Operations without resources are those on anything; what producers and consumers need is about certain ones.
+        // Operations given without resources match any resource, but --produce and --consume need named resources.
         let isWhole = !rules.resources.patterns.isEmpty || rules.deeds.produce || rules.deeds.consume
         if isWhole, !rules.deeds.isEmpty { try rules.deeds.check(rules.resources) }
     }
 
-    /// One for each combination of what was named.
+    /// One filter for each combination of the options given.
     private var filters: [Admin.AccessRule] {
         func orAll<Value>(_ values: [Value]) -> [Value?] { values.isEmpty ? [nil] : values }
         var filters: [Admin.AccessRule] = []

@@ -4,7 +4,7 @@ import ClusterSecurity
 import WireProtocol
 
 extension AccessControlEntry {
-    /// nil: the node is newer, and its rule has words that this tool does not know.
+    /// Returns nil if the rule has values that this tool does not know, because the node is newer.
     init?(_ rule: Admin.AccessRule) {
         guard let kind = ResourceKind(word: rule.resourceType),
             let match = ResourcePattern.Match(word: rule.patternType),
@@ -22,7 +22,7 @@ extension Admin.AccessRule {
         permission = entry.permission.word
     }
 
-    /// A filter in which nil picks all.
+    /// A filter in which nil matches everything.
     static func filter(
         _ pattern: ResourcePattern?, _ principal: Principal?, _ operation: AccessOperation?, from host: String?
     ) -> Admin.AccessRule {

@@ -9,11 +9,11 @@ struct AccessVerdict: Equatable, Sendable {
         case rules
         /// No rule allows it.
         case noRule
-        /// The client or a role of it is in `super.users`.
+        /// The client or one of its roles is in `super.users`.
         case superUser
         /// No rule is about the resource, and `allow.everyone.if.no.acl.found` is set.
         case openWithoutRules
-        /// The cluster heeds no rules.
+        /// The cluster does not enforce access rules.
         case notEnforced
     }
 
@@ -22,7 +22,7 @@ struct AccessVerdict: Equatable, Sendable {
     /// The rules that decide.
     let rules: [AccessControlEntry]
 
-    /// - Parameter policy: nil: the cluster heeds no rules.
+    /// - Parameter policy: nil if the cluster does not enforce access rules.
     init(
         _ client: ClientIdentity, _ operation: AccessOperation, on resource: ResourcePattern, _ policy: AccessPolicy?,
         _ image: SecurityImage
@@ -31,7 +31,7 @@ struct AccessVerdict: Equatable, Sendable {
             (isAllowed, reason, rules) = (true, .notEnforced, [])
             return
         }
-        // The authorizer itself is asked what each part would lead to alone, so that there is one opinion on access.
+        // Ask the real authorizer about each part on its own, so that the access logic is not duplicated here.
         var roles = SecurityImage()
         for role in image.roles(of: client.principal) { roles.replay(.roleGranted(role, to: client.principal)) }
         func allows(_ policy: AccessPolicy = AccessPolicy(), _ entries: AccessControlEntry...) -> Bool {

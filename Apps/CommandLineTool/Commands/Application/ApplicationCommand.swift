@@ -46,7 +46,7 @@ struct ClientSettingsOptions: ParsableArguments {
         completion: .file())
     var file: String?
 
-    /// The password is in no later answer.
+    /// Prints or writes the settings. The portal returns the password only this once.
     fileprivate func show(
         _ key: PortalKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
     ) throws {

@@ -5,14 +5,14 @@ import Foundation
 
 /// The forms in which clients read their settings.
 package enum ClientForm: String, CaseIterable, ExpressibleByArgument, Sendable {
-    /// Of Java clients and Kafka's own tools.
+    /// For Java clients and Kafka's own tools.
     case properties
-    /// Of kcat -F, and of clients in C, Python, Go and .NET.
+    /// For kcat -F and for clients in C, Python, Go and .NET.
     case librdkafka
     case json
 }
 
-/// What the client of an application needs, by Kafka's names; its password is among them.
+/// The settings that an application's client needs, under Kafka's names. They include its password.
 package struct ClientSettings: Sendable {
     private static let authority = "ssl.ca.pem"
 
@@ -22,9 +22,10 @@ package struct ClientSettings: Sendable {
 
     var document: Document { .fields(settings.sorted { $0.key < $1.key }.map { .init($0.key, .text($0.value)) }) }
 
-    /// The settings as a file has them.
+    /// The settings as the contents of a file.
     ///
-    /// - Parameter authorityPath: File with the authority, for clients that cannot read it from their settings; nil puts it into a comment.
+    /// - Parameter authorityPath: The file with the CA certificate, for clients that cannot read it from their
+    ///   settings. If nil, the certificate goes into a comment.
     package func text(as form: ClientForm, authorityPath: String? = nil) -> String {
         switch form {
         case .json: document.json + "\n"
@@ -33,7 +34,7 @@ package struct ClientSettings: Sendable {
         }
     }
 
-    /// Writes a file that only its owner can read, and beside it the authority where the form needs that.
+    /// Writes a file that only its owner can read, and the CA certificate next to it if the form needs one.
     func write(as form: ClientForm, to path: String) throws {
         var authorityPath: String?
         if form == .librdkafka, let authority = settings[Self.authority] {

@@ -14,7 +14,7 @@ struct AuditRecord {
     /// Offset, or number of the line in a copy.
     let place: Int64
     let bytes: [UInt8]
-    /// nil for what is no entry.
+    /// The decoded entry; nil if the record is not a valid audit entry.
     let entry: AuditEntry?
 
     init(_ bytes: [UInt8], at place: Int64) {
@@ -27,12 +27,12 @@ struct AuditRecord {
 extension NodeSession {
     private static let auditTopic = "__audit"
 
-    /// Reads the audit in its order.
+    /// Reads the audit log in order.
     ///
     /// - Parameters:
     ///   - end: nil waits for new records until the task is cancelled.
-    ///   - beginning: Called first, with whether the audit still has its first record.
-    ///   - pause: Called when all that has come is taken.
+    ///   - beginning: Called first, with whether the audit log still has its first record.
+    ///   - pause: Called whenever all records received so far have been taken.
     func readAudit(
         from start: RecordPlace, until end: RecordPlace?, beginning: (_ isThere: Bool) -> Void = { _ in },
         _ take: (AuditRecord) throws -> Void, pause: () throws -> Void = {}
@@ -62,7 +62,7 @@ extension NodeSession {
                 }
             }
         } catch is ClientError where Task.isCancelled && end == nil {
-            // Ctrl-C is how following ends.
+            // Ctrl-C is the normal way to stop following.
         }
     }
 }

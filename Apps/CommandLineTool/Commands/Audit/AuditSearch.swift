@@ -54,7 +54,7 @@ struct AuditSearch: ParsableCommand, NodeCommand {
         }
     }
 
-    /// Records are written soon after what they tell of, but clocks differ, and an outage may hold records up.
+    /// A record is written soon after its event, but clocks differ and an outage may delay it.
     private static let delayMilliseconds: Int64 = 86_400_000
     private static let skewMilliseconds: Int64 = 60_000
 

@@ -48,7 +48,7 @@ struct AuditVerify: ParsableCommand, ToolCommand {
 /// A verification under way.
 private struct AuditCheck {
     private(set) var verification = AuditVerification(hasBeginning: false)
-    /// Hashes that were not seen.
+    /// The expected hashes that have not been seen yet.
     private(set) var missing: Set<String>
     private(set) var hasBeginning = false
 

@@ -42,17 +42,17 @@ struct BenchTopicOptions: ParsableArguments {
     }
 }
 
-/// What a measurement of records gave.
+/// The result of a produce or consume benchmark.
 struct BenchReport: Report {
     let name: String
     let topic: String
     let recordCount: Int64
-    /// Of batches as they travelled, or of the keys and values that were read.
+    /// The bytes of the batches as sent, or of the keys and values that were read.
     let byteCount: Int64
     let elapsed: Int64
     /// Name, what it measures, values.
     var histograms: [(name: String, meaning: String, values: LatencyHistogram)] = []
-    /// What was asked for.
+    /// The parameters that the benchmark ran with.
     var parameters: [Document.Field] = []
 
     var document: Document {

@@ -75,7 +75,7 @@ private struct DiskMeasurement {
 
     func remove() {
         disk.close(file)
-        // Nothing can be done about a file that does not go away; it says in its name where it comes from.
+        // If the file cannot be removed, its name at least shows where it came from.
         try? disk.remove(name)
     }
 

@@ -119,7 +119,7 @@ private final class LatencyRun: Sendable {
     private let interval: Int64
     private let recordSize: Int
     private let topic: String
-    /// Differs from that of every other run on the topic.
+    /// A random id that tells this run's records from those of other runs on the topic.
     private let mark = UInt64.random(in: .min ... .max)
     /// A little later than now, so that reading has begun when the first record is due.
     private let start = ContinuousClock.now + .milliseconds(200)
@@ -173,7 +173,7 @@ private final class LatencyRun: Sendable {
         return writer.shared
     }
 
-    /// nil for records of others.
+    /// When the record was due to be sent; nil if it is not from this run.
     private func due(of record: ConsumerRecord) -> Int64? {
         guard let value = record.value, value.count == recordSize else { return nil }
         let found: Int64 = value.loadBigEndian(at: 0)

@@ -94,7 +94,7 @@ struct BenchProduce: ParsableCommand, NodeCommand {
         return settings
     }
 
-    /// Different values, used in turn: enough that no cache holds the answer.
+    /// Values to send in turn, enough of them that caching does not distort the result.
     private func makeValues() -> [SharedBytes] {
         var payload = BenchPayload(byteCount: recordSize.byteCount)
         return (0..<Swift.min(4096, Swift.max(4, (4 << 20) / recordSize.byteCount))).map { _ in payload.next() }

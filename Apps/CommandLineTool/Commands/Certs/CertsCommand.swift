@@ -34,7 +34,7 @@ struct CertificateFolderOptions: ParsableArguments {
     }
 }
 
-/// Of certificates in the folder; only `certs show` looks at files elsewhere.
+/// Checks the names of certificates in the folder. Only `certs show` accepts files elsewhere.
 func checkCertificateNames(_ names: [String]) throws {
     if names.isEmpty { throw ValidationError("Name at least one certificate") }
     if let flaw = names.first(where: { !CertificateHolder.isName($0) }) {

@@ -45,7 +45,8 @@ struct CertsIssue: ParsableCommand, ToolCommand {
 
     @OptionGroup var folderOptions: CertificateFolderOptions
 
-    /// Its --cluster is good before every command, so that no other option can have the name. Here it is that of the cluster.
+    /// The global --cluster option is accepted by every command, so no other option can have that name. Here it gives
+    /// the cluster's name instead of an address.
     @OptionGroup(visibility: .hidden) var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 

@@ -34,7 +34,7 @@ struct CertsRenew: ParsableCommand, ToolCommand {
     func run(in context: CommandEnvironment) async throws {
         let folder = folderOptions.folder
         let names = names.isEmpty ? try folder.names().filter { try folder.certificate($0).state.isEnding } : names
-        // All names are right, or nothing is changed.
+        // Check all names first, so that a wrong one changes nothing.
         let holders = try names.map { CertificateHolder(try folder.certificate($0).certificate) }
         for (name, holder) in zip(names, holders) {
             if name == CertificateFolder.authorityName {

@@ -70,7 +70,7 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
         try await MoveWatch(node: node, context: context, label: "balancing").run { moves in
             var inMotion = Int64(moves.count)
             if moves.isEmpty {
-                // Only so many partitions move at a time: asking again begins the next ones.
+                // Only a limited number of partitions move at a time, and asking again starts the next ones.
                 inMotion = Int64(try await node.client.balance(validateOnly: false).moves.count)
                 begun += inMotion
             }
@@ -114,7 +114,7 @@ struct BalanceReport: Report {
             .joined(separator: ", ")
     }
 
-    /// Where something moves, each broker has a line for now and one for then.
+    /// The table of brokers. If anything moves, each broker has one row for now and one for after the plan.
     private var brokers: Table {
         var table = Table([
             .number("BROKER"), .text("RACK"), .text("WHEN"), .number("LEADERS"), .number("REPLICAS"), .number("SIZE"),

@@ -94,7 +94,7 @@ struct BrokerListReport: Report {
             .number("BROKER"), .text("RACK"), .text("STATE"), .number("LEADERS"), .number("REPLICAS"),
             .number("IN SYNC"), .number("SIZE"), .number("FREE"), .text("UP"), .text("VERSION"),
         ])
-        // A cut address is a wrong one, and there is no room for whole ones beside all that.
+        // Endpoints get their own table, because they do not fit beside the other columns and must not be cut.
         var endpoints = Table([.number("BROKER"), .text("ENDPOINT")])
         for broker in brokers {
             let isBehind = broker.inSyncCount < broker.replicaCount
@@ -112,7 +112,7 @@ struct BrokerListReport: Report {
 }
 
 extension Admin.BrokerInfo {
-    /// It answers, and has not been told to stop.
+    /// Whether the broker answers and is neither fenced nor shutting down.
     fileprivate var isRunning: Bool { !isFenced && !isInControlledShutdown && error == nil }
 
     /// One word for scripts.

@@ -49,7 +49,7 @@ struct ControllerList: ParsableCommand, NodeCommand {
         throw UnhealthyResult()
     }
 
-    /// Those at whose address nothing accepts a connection, as seen from here.
+    /// The controllers that do not accept a connection from this machine.
     private static func silent(_ controllers: [Admin.ControllerInfo]) -> [String] {
         controllers.compactMap { controller in
             guard let endpoint = controller.endpoints.first else { return nil }
@@ -166,7 +166,7 @@ struct VoterChangeOptions: ParsableArguments {
         return found
     }
 
-    /// - Parameter deed: What stands behind "would".
+    /// - Parameter deed: The words that follow "would" in a dry run.
     func perform(
         _ request: Admin.VoterChangeRequest, deed: String, _ output: OutputOptions, _ node: NodeSession,
         _ context: CommandEnvironment
@@ -196,7 +196,7 @@ struct ControllerListReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([
             .number("ID"), .text("ADDRESS"), .text("ROLE"), .number("TERM"), .number("END"), .number("LAG"),
-            // --directory takes it whole.
+            // The directory id is never cut, because --directory needs all of it.
             .number("HEARD"), Column(title: "DIRECTORY", alignment: .left, isCuttable: false),
         ])
         for controller in controllers {

@@ -67,7 +67,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
         DrainReport(id: id.node, state: state, holdings: holdings, connection: connection)
     }
 
-    /// The controllers go on unasked, a few partitions at a time.
+    /// Tells the user that the controllers continue the drain on their own, a few partitions at a time.
     private func tellInterrupted(_ console: Console) {
         let command = connection.repeated(in: "myelin cluster drain \(id.node)")
         console.tell(
@@ -99,7 +99,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
             guard broker.isDraining else {
                 throw Failure("somebody ended the drain of broker \(id.node)")
             }
-            // Only so many partitions move at a time: asking again begins the next ones.
+            // Only a limited number of partitions move at a time, and asking again starts the next ones.
             if broker.replicaCount > 0 { _ = try await node.client.drainBroker(id.node) }
             let leaving = moves.filter { $0.removingReplicas.contains(id.node) }
             if let throttle {
@@ -118,7 +118,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
 }
 
 extension Admin.PartitionMoveProgress {
-    /// As `partition move` would have begun it.
+    /// The move in the form that `partition move` gets when it starts one.
     fileprivate var outcome: Admin.PartitionMoveOutcome {
         .with {
             ($0.topic, $0.partition, $0.replicas) = (topic, partition, replicas)
@@ -130,7 +130,7 @@ extension Admin.PartitionMoveProgress {
 struct DrainReport: Report {
     let id: NodeID
     let state: String
-    /// What it still has.
+    /// The leaderships and replicas that the broker still holds.
     let holdings: Admin.BrokerDrainResponse
     let connection: ConnectionOptions
 

@@ -58,7 +58,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { $0.resource.subject }
     }
 
-    /// Partitions move between brokers, and with them what one broker alone was told.
+    /// Warns about a cluster-wide setting made on one broker, which has no effect or makes partitions differ by broker.
     private func warn(about resource: Admin.ConfigResource, in context: CommandEnvironment) {
         guard resource.type == .broker, !resource.name.isEmpty else { return }
         for alteration in changes.alterations where alteration.operation != .delete {

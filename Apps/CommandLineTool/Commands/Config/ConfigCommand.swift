@@ -12,7 +12,7 @@ struct ConfigCommand: ParsableCommand {
         ])
 }
 
-/// Whose settings: one topic, one broker or one subscription to metrics of clients.
+/// The resource to configure: a topic, a broker or a client metrics subscription.
 struct ConfigResourceOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The settings of this topic.", valueName: "name"))
     var topic: String?

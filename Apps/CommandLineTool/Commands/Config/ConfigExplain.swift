@@ -32,7 +32,7 @@ struct ConfigExplain: ParsableCommand, ToolCommand {
 
     func run(in context: CommandEnvironment) async throws {
         let meaning = try SettingMeaning(of: key, owner: resourceOptions.owner)
-        // Only a broker's setting has a value when none is named; of others the meaning can be told.
+        // If no resource is named, only a broker setting has a value. Other settings are just explained.
         let resource = resourceOptions.resource ?? (meaning.owner == .broker ? Admin.ConfigResource() : nil)
         guard !offline, let resource else {
             let report = SettingReport(meaning: meaning, entry: nil, connection: connection)

@@ -56,7 +56,7 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
     func run(in context: CommandEnvironment) async throws {
         var file = try ProfileFile.load(from: context.profilePath)
         var given = loginOptions.given
-        // Commands run in other folders, too.
+        // Store absolute paths, because later commands may run in other folders.
         func absolute(_ path: String) -> String { URL(filePath: path).path }
         given.ca = given.ca.map { $0 == Login.systemAuthorities ? $0 : absolute($0) }
         given.certificate = given.certificate.map(absolute)
@@ -64,7 +64,7 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
         if storePassword { given.password = try password(in: context) }
         var profile = file[name] ?? Profile(name: name, cluster: address)
         (profile.cluster, profile.login) = (address, given.completed(by: profile.login))
-        // Wrong files are told now, not at the first command.
+        // Report unusable files now instead of at the first command.
         _ = try profile.login.tls()
         file.put(profile)
         if use || file.current == nil { file.current = name }
@@ -88,7 +88,7 @@ extension ProfileAdd {
     }
 }
 
-/// The current profile changes nothing while the variable is set, and the next command would go to the other cluster.
+/// Warns if `MYELIN_CLUSTER` is set, because it overrides the profile and commands would go to the other cluster.
 private func warnOfVariable(_ context: CommandEnvironment) {
     guard let cluster = context.environment["MYELIN_CLUSTER"], !cluster.isEmpty else { return }
     context.console.tell(

@@ -2,7 +2,7 @@
 
 import Settings
 
-/// What has settings.
+/// A kind of resource that has settings.
 enum SettingOwner: String, CaseIterable {
     case broker, topic
     case clientMetrics = "client-metrics"
@@ -21,9 +21,9 @@ struct SettingMeaning {
     let definition: SettingDefinition
     let owner: SettingOwner
 
-    /// A setting of `owner`; without one of brokers, else of topics, else of subscriptions to metrics of clients.
+    /// Looks `key` up among the settings of `owner`. Without an owner, tries brokers, then topics, then client metrics.
     ///
-    /// - Throws: with the nearest name, when no table has the setting.
+    /// - Throws: A failure that suggests the nearest name, if no table has the setting.
     init(of key: String, owner: SettingOwner?) throws {
         let owners = owner.map { [$0] } ?? SettingOwner.allCases
         for owner in owners {
@@ -60,7 +60,7 @@ struct SettingMeaning {
         }
     }
 
-    /// The value without anything that somebody set, in the setting's own unit.
+    /// The built-in default, in the setting's own unit.
     var builtIn: String? {
         if let value = definition.defaultValue { return value }
         for synonym in definition.brokerSettings {

@@ -2,13 +2,13 @@
 
 import Settings
 
-/// One thing that the portal is to do so that it has what files declare.
+/// One step that brings the portal in line with what the files declare.
 struct Change: Sendable {
     enum Action: String, Sendable {
         case create, change
-        /// Somebody else has to agree.
+        /// The change needs another person's approval.
         case ask
-        /// Somebody was asked already: there is nothing to do.
+        /// Approval has already been requested, so there is nothing to do.
         case wait
     }
 
@@ -28,9 +28,9 @@ struct Change: Sendable {
     /// `topic payments.orders`.
     let subject: String
     var fields: [Field] = []
-    /// In this order; where the first leads to a request, the others wait for the next time.
+    /// The calls to make, in order. If the first one opens a request, the others wait for the next apply.
     var calls: [PortalCall]
-    /// Says what stands against the change.
+    /// A call that reports what would prevent the change.
     var check: PortalCall?
     /// Where it is declared.
     let place: String

@@ -53,7 +53,7 @@ extension Comparison {
         }
         try check(.developer, in: topic.owner, at: topic.place)
         let edit = Edit(topic, from: nil, nil)
-        // Only an edit can mask.
+        // Fields can be masked only by editing a topic, not when creating it.
         let masked = edit.body.filter { $0.name == "maskedFields" }
         let rest = edit.body.filter { $0.name != "maskedFields" }
         let body = Document.fields(

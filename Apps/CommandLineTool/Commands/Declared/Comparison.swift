@@ -8,9 +8,9 @@ struct Comparison {
     let known: KnownState
     let now: Timestamp
 
-    /// What is to be done, in an order in which each step can be: tenants, members, applications, topics, access.
+    /// The changes in dependency order: tenants, members, applications, topics, access.
     ///
-    /// - Throws: `Failure` with the place of what cannot be.
+    /// - Throws: `Failure` with the file and line of a declaration that cannot be applied.
     func changes() throws -> [Change] {
         try declared.tenants.flatMap(changes) + declared.applications.compactMap(change)
             + declared.topics.compactMap(change) + declared.access.compactMap(change)
@@ -59,7 +59,7 @@ struct Comparison {
             }
     }
 
-    /// Says before anything is changed that the account lacks a role.
+    /// Throws if the account lacks the `needed` role, so that the user learns of it before anything changes.
     func check(_ needed: TenantRole, in tenant: String, at place: String) throws {
         guard known.tenants[tenant] != nil else {
             if declared.tenants.contains(where: { $0.name == tenant }) { return }
@@ -91,7 +91,7 @@ struct Comparison {
 
     // MARK: What no file names
 
-    /// What the tenants have beside what the files declare; all of it stays.
+    /// What the tenants have that the files do not declare. None of it is removed.
     func undeclared() -> [String] {
         let named = Set(
             declared.tenants.flatMap { tenant in tenant.members.map { "member \($0.email) of \(tenant.name)" } }
@@ -147,7 +147,7 @@ extension PortalRequest {
 }
 
 extension Change {
-    /// Something that was asked for already.
+    /// A change that is waiting for an open request.
     init(waitingFor request: PortalRequest, _ subject: String, at place: String) {
         self.init(
             action: .wait, subject: subject, calls: [], place: place,

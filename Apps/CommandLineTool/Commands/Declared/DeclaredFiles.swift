@@ -13,7 +13,7 @@ struct DeclaredFiles {
 
     /// All documents that are not empty.
     ///
-    /// - Parameter paths: Files, folders, of which all YAML files count, and `-` for standard input.
+    /// - Parameter paths: Files, folders (meaning all YAML files in them), and `-` for standard input.
     func documents(in paths: [String]) throws -> [FileValue] {
         try paths.flatMap { path in
             path == "-" ? [path] : try files(at: path)

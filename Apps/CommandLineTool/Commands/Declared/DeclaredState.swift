@@ -4,7 +4,7 @@ import Foundation
 import Primitives
 import Settings
 
-/// What files say that there should be. What they do not name stays as it is.
+/// The desired state that the files declare. Anything that they do not name stays as it is.
 struct DeclaredState {
     struct Tenant {
         let name: String
@@ -33,7 +33,7 @@ struct DeclaredState {
     struct Access {
         let application: ApplicationName
         let topic, operation, purpose: String
-        /// As the file has it.
+        /// The expiry as written in the file.
         var expires: String?
         let place: String
     }
@@ -43,7 +43,7 @@ struct DeclaredState {
     private(set) var topics: [Topic] = []
     private(set) var access: [Access] = []
 
-    /// - Throws: `Failure.usage` with the place of what is wrong, or of what stands there twice.
+    /// - Throws: `Failure.usage` with the file and line of an invalid or duplicate declaration.
     init(_ documents: [FileValue]) throws {
         for document in documents {
             let lists = try document.fields("a file", ["tenants", "applications", "topics", "access"])
@@ -69,7 +69,7 @@ struct DeclaredState {
 }
 
 extension FileValue {
-    /// A member of a list: its fields, or its name alone.
+    /// Reads a list item, which is either a mapping of fields or just a name.
     fileprivate func item(_ kind: String, _ known: [String]) throws -> (name: String, fields: [String: FileValue]) {
         guard !isText else { return (try text("name"), [:]) }
         let fields = try fields(kind, ["name"] + known)
@@ -81,7 +81,7 @@ extension FileValue {
         return try value.text(field)
     }
 
-    /// One of some words, in any letter case.
+    /// Reads one of `words`, in any letter case.
     fileprivate func word(_ name: String, of words: [String]) throws -> String {
         let text = try text(name)
         guard let word = words.first(where: { $0 == text.lowercased() }) else {
@@ -152,7 +152,7 @@ extension DeclaredState.Access {
         }
     }
 
-    /// A day ends with its last second.
+    /// Whether the access has expired. A date without a time lasts until the end of that day.
     func hasEnded(at now: Timestamp) -> Bool {
         guard let expires, let time = TimeText.parse(expires) else { return false }
         return time.advanced(byMilliseconds: expires.count == "2099-12-31".count ? 86_400_000 : 0) <= now
@@ -171,7 +171,7 @@ extension FileValue {
         return name
     }
 
-    /// An empty text where nothing stands.
+    /// Reads a text value; null reads as an empty string.
     fileprivate func optionalText(_ name: String) throws -> String { isNull ? "" : try text(name) }
 
     /// A topic's setting as the cluster stores it: `7d` as milliseconds, a list as one text.
@@ -179,7 +179,7 @@ extension FileValue {
         let name = name.lowercased()
         guard !isNull else { return (name, nil) }
         let text = try list(name).map { try $0.text(name) }.joined(separator: ",")
-        // The cluster may be newer than this tool; else it says what is wrong.
+        // Pass an unknown setting on: the cluster may be newer than this tool, and will otherwise reject it.
         guard let definition = SettingsTable.topic[name] else { return (name, text) }
         do throws(SettingError) {
             return (name, try definition.checked(text))

@@ -67,7 +67,7 @@ private struct Export: Report {
 }
 
 extension Document {
-    /// Fields without those that say nothing.
+    /// A document of the given fields, leaving out the empty ones.
     fileprivate static func declaration(_ fields: KeyValuePairs<String, Document>) -> Document {
         .fields(
             fields.filter { $0.value != "" && $0.value != .null && $0.value != .list([]) && $0.value != [:] }.map(
@@ -98,7 +98,7 @@ extension PortalTopic {
 }
 
 extension PortalRequest {
-    /// As it is declared.
+    /// The request as it would be declared in a file.
     fileprivate var declaration: Document {
         .declaration([
             "application": .optional(application), "topic": .text(topic), "operation": .optional(operation),

@@ -2,16 +2,16 @@
 
 import Yams
 
-/// A value in a YAML file, and where it stands.
+/// A value in a YAML file, with its location.
 ///
-/// Text is what the file says, letter by letter: a topic may be called `yes` or `0123`.
+/// Scalars are kept exactly as written, because a topic may be called `yes` or `0123`.
 struct FileValue {
     private let file: String
     private let node: Node
     /// `file:line`, as editors and pipelines link it.
     let place: String
 
-    /// - Parameter name: What stands before the value, perhaps on an earlier line.
+    /// - Parameter name: The value's key, which may be on an earlier line.
     init(_ node: Node, in file: String, after name: Node? = nil) {
         self.node = node
         self.file = file
@@ -22,7 +22,7 @@ struct FileValue {
         .usage("\(place): \(message)", advice: advice)
     }
 
-    /// Whether nothing stands here, or `null`.
+    /// Whether the value is empty or `null`.
     var isNull: Bool {
         guard case .scalar(let scalar) = node, scalar.style == .plain || scalar.style == .any else { return false }
         return ["", "~", "null"].contains(scalar.string.lowercased())
@@ -33,15 +33,15 @@ struct FileValue {
         return false
     }
 
-    /// A word, a number, a sentence, on one line.
+    /// The scalar as one line of text.
     ///
-    /// - Parameter name: What it is, for the message when it is something else.
+    /// - Parameter name: The value's name, for the error if it is not a scalar.
     func text(_ name: String) throws -> String {
         guard case .scalar(let scalar) = node, isText else { throw wrong("'\(name)' has to be a text") }
         return scalar.string.trimmingSpaces.split(whereSeparator: \.isNewline).joined(separator: " ")
     }
 
-    /// The members of a list; nothing and a single text are lists, too.
+    /// The items of a list. Null counts as an empty list, and a scalar as a list of one.
     func list(_ name: String) throws -> [FileValue] {
         switch node {
         case .sequence(let sequence): return sequence.map { FileValue($0, in: file) }
@@ -51,7 +51,7 @@ struct FileValue {
         }
     }
 
-    /// Names with their values, each as the file has it, those of `<<` among them.
+    /// The keys and values of a mapping as written, including those merged in with `<<`.
     func pairs(_ name: String) throws -> [(key: String, value: FileValue)] {
         if isNull { return [] }
         guard case .mapping(let mapping) = node else {
@@ -97,7 +97,7 @@ struct FileValue {
 }
 
 extension String {
-    /// Without what stands around words in files that were pasted together, such as spaces that do not break lines.
+    /// The string without surrounding whitespace, including the no-break spaces that pasted text often has.
     fileprivate var trimmingSpaces: String {
         String(drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed())
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What the portal has of the things that files declare.
+/// The portal's current state of the things that the files declare.
 struct KnownState: Sendable {
     struct Tenant: Sendable {
         var facts: PortalTenant
         var members: [PortalMember]
-        /// Of the cluster in question; so are the topics.
+        /// The tenant's applications and topics in the selected cluster.
         var applications: [PortalApplication]
         var topics: [String]
     }
@@ -13,15 +13,15 @@ struct KnownState: Sendable {
     var account: PortalAccount
     /// The cluster in question.
     var environment: String
-    /// Those that the account belongs to, by name.
+    /// The tenants that the account belongs to, by name.
     var tenants: [String: Tenant] = [:]
     var topics: [String: PortalTopic] = [:]
-    /// What these tenants asked for in this cluster and is open, or granted and in force.
+    /// These tenants' requests in this cluster that are open, or granted and still in force.
     var requests: [PortalRequest] = []
 }
 
 extension PortalSession {
-    /// How many calls wait for their answers at once.
+    /// The most calls that may be in flight at once.
     private static let callCountMax = 16
 
     /// The cluster of this name; nil means the portal's first.

@@ -83,7 +83,7 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
         guard !validateOnly else { return try context.show(report, as: outputOptions.output) }
         for change in report.changes {
             try await portal.make(change)
-            // When a later one fails, people see what was made.
+            // Print each change as it is made, so that the user sees what was done if a later one fails.
             guard outputOptions.output == .table else { continue }
             for line in change.lines(on: context.terminal) { try context.console.print(line) }
         }
@@ -103,9 +103,9 @@ extension PortalSession {
         let violations: [Violation]
     }
 
-    /// What is to be done, after the portal said what stands against it.
+    /// The changes to make, after checking each with the portal.
     ///
-    /// - Throws: `Failure` for what is impossible.
+    /// - Throws: `Failure` if a change is impossible.
     fileprivate func changes(of comparison: Comparison) async throws -> [Change] {
         let isAdministrator = comparison.known.account.isPlatformAdmin
         var changes = try comparison.changes()
@@ -131,7 +131,7 @@ extension PortalSession {
     }
 
     fileprivate func make(_ change: Change) async throws {
-        // What leads to a request is not there to be edited.
+        // If the first call only opens a request, there is nothing yet for the later calls to edit.
         for call in change.action == .ask ? change.calls.prefix(1) : change.calls[...] {
             try await change.explaining { try await perform(call) }
         }
@@ -139,7 +139,7 @@ extension PortalSession {
 }
 
 extension Change {
-    /// Adds to a refusal what it is about.
+    /// Runs `body`, and prefixes a failure with the location and subject of this change.
     fileprivate func explaining<Value>(_ body: () async throws -> Value) async throws -> Value {
         do {
             return try await body()
@@ -153,7 +153,7 @@ extension Change {
 private struct ChangeReport: Report {
     var changes: [Change] = []
     var isApplied = false
-    /// nil where nobody asked for it.
+    /// What exists but is not declared; nil unless the user asked for it.
     var undeclared: [String]?
 
     var document: Document {

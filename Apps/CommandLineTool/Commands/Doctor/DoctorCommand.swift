@@ -35,7 +35,7 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
         if report.isWrong { throw UnhealthyResult() }
     }
 
-    /// What the first node finds that answers; where none does, why.
+    /// The findings of the first node that answers. If none answers, the findings say why.
     private func examine(_ address: NodeAddress) async throws -> (findings: [Admin.Finding], checksRun: [String]) {
         var silences: [Admin.Finding] = []
         for node in address.nodes {
@@ -59,7 +59,7 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
     }
 
     private func findings(_ error: RPCError, _ node: String) -> [Admin.Finding] {
-        // Below 100 it is the node that answered, and refused.
+        // A code below 100 means that the node answered and refused.
         guard error.code.endsConnection || error.code == .deadlineExceeded,
             let parsed = NetworkAddress(parsing: node)
         else {
@@ -81,7 +81,7 @@ struct DoctorReport: Report {
     let findings: [Admin.Finding]
     let checksRun: [String]
 
-    /// Worth a status of 1: more than an info.
+    /// Whether any finding is more severe than info, which makes the exit status 1.
     var isWrong: Bool { findings.contains { $0.severity.rawValue > Admin.Severity.info.rawValue } }
 
     var document: Document {
@@ -118,7 +118,7 @@ struct DoctorReport: Report {
 }
 
 extension Admin.Finding {
-    /// The same, with the options in the commands that it suggests.
+    /// The finding with the connection options added to the commands that it suggests.
     fileprivate func repeating(_ connection: ConnectionOptions) -> Self {
         var finding = self
         finding.remedy = connection.repeated(in: remedy)

@@ -3,23 +3,23 @@
 import Foundation
 import Transport
 
-/// Who answers on a TCP port, found out by speaking to it.
+/// Finds out which protocol a TCP port speaks, by trying several.
 struct PortProbe {
     enum Finding: Equatable {
-        /// The name is in no name service.
+        /// The name does not resolve.
         case unknownHost
-        /// The host says that nobody listens.
+        /// The host refuses the connection.
         case closed
         /// Nothing comes back: wrong address, a firewall, a host that is down.
         case silent
         case unreachable(reason: String)
-        /// The port is open, and this speaks there.
+        /// The port is open and speaks this protocol.
         case speaks(Speech)
     }
 
     enum Speech: Equatable {
         case kafka, http, tls
-        /// Accepts connections and says nothing that is known here.
+        /// The port accepts connections but speaks no known protocol.
         case unknown
     }
 
@@ -27,7 +27,7 @@ struct PortProbe {
 
     let address: NetworkAddress
 
-    /// Takes up to a few seconds and a thread.
+    /// Probes the port. This can block the thread for a few seconds.
     func run() -> Finding {
         let found = connect()
         guard case .success(let descriptor) = found else {

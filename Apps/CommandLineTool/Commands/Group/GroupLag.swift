@@ -38,7 +38,7 @@ struct GroupLag: ParsableCommand, NodeCommand {
 
 struct GroupLagReport: Report {
     let groups: [Admin.GroupLag]
-    /// Without it, one line for each group.
+    /// Whether to show a line for each partition instead of one for each group.
     let showsPartitions: Bool
 
     var document: Document { ["groups": .list(groups.map(\.document))] }

@@ -64,7 +64,7 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         try await show(done, OffsetResetReport(resets: done, isPlan: false), node, context)
     }
 
-    /// The first group of a cluster brings its coordinator into being: that takes a moment.
+    /// How long to retry. A cluster's first group creates its coordinator, which takes a moment.
     private static let patience = Duration.seconds(5)
 
     private func reset(

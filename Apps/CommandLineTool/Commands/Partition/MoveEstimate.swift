@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How fast work gets less, over the last seconds, and when it will be done.
+/// Estimates the rate of a move over the last few seconds, and the time left.
 package struct MoveEstimate: Sendable {
     /// Long enough to smooth the steps of a broker's answers, short enough to notice a throttle.
     private static let windowNanoseconds: Int64 = 10_000_000_000
@@ -9,14 +9,14 @@ package struct MoveEstimate: Sendable {
 
     package init() {}
 
-    /// - Parameter nanoseconds: Of any clock that only goes on.
+    /// - Parameter nanoseconds: The time on any monotonic clock.
     package mutating func observe(left: Int64, at nanoseconds: Int64) {
         seen.append((nanoseconds, left))
-        // One before the window stays, so that a rate spans the whole of it.
+        // Keep one observation from before the window, so that the rate covers the whole window.
         while seen.count > 2, seen[1].at <= nanoseconds - Self.windowNanoseconds { seen.removeFirst() }
     }
 
-    /// Bytes a second; nil before there are two observations, or when nothing gets less.
+    /// The rate; nil until there are two observations, or if there was no progress.
     package var bytesPerSecond: Double? {
         guard let first = seen.first, let last = seen.last, last.at > first.at, last.left < first.left else {
             return nil

@@ -4,10 +4,10 @@ import AdminClient
 import Primitives
 import WireProtocol
 
-/// Bounds how fast replicas are copied, with the settings that Kafka has for it (KIP-73): a rate for each broker, and for
-/// each topic the replicas that it counts for.
+/// Limits how fast replicas are copied, using Kafka's settings (KIP-73): a rate for each broker, and for each topic a
+/// list of the throttled replicas.
 ///
-/// The cluster alone remembers what is throttled, so that whoever sees a move end can take its throttle away.
+/// This state is kept only in the cluster, so any command that sees a move finish can remove its throttle.
 struct MoveThrottle {
     private static let rates = ["leader.replication.throttled.rate", "follower.replication.throttled.rate"]
     private static let leaderReplicas = "leader.replication.throttled.replicas"
@@ -15,7 +15,7 @@ struct MoveThrottle {
 
     let node: NodeSession
 
-    /// - Parameter bytesPerSecond: Of each broker, in each direction.
+    /// - Parameter bytesPerSecond: The limit for each broker, in each direction.
     func set(bytesPerSecond: Int, for moves: [Admin.PartitionMoveOutcome]) async throws {
         let replicas = moves.filter { !$0.addedReplicas.isEmpty }.flatMap { move -> [ThrottledReplica] in
             let sources = ThrottledReplica.List(topic: move.topic, setting: Self.leaderReplicas)
@@ -27,9 +27,9 @@ struct MoveThrottle {
             rates(of: Set(replicas.map(\.broker)), .set, "\(bytesPerSecond)") + lists(of: replicas) { _ in .append })
     }
 
-    /// Takes the throttle from partitions, and the rates from brokers that have no other replica under it.
+    /// Removes the throttle from partitions, and the rates from brokers that have no other throttled replica.
     ///
-    /// - Parameter places: `orders-0` …; nil stands for all.
+    /// - Parameter places: Partitions such as `orders-0`; nil means all.
     func remove(from places: Set<String>? = nil) async throws {
         let throttled = try await throttledReplicas()
         let done = throttled.filter { places?.contains($0.place) ?? true }
@@ -38,11 +38,11 @@ struct MoveThrottle {
         let remaining = Set(others.map(\.list))
         try await alter(
             rates(of: Set(done.map(\.broker)).subtracting(others.map(\.broker)), .delete, "")
-                // An empty list would still be a setting.
+                // Delete a list that would become empty, so that no setting is left behind.
                 + lists(of: done) { remaining.contains($0) ? .subtract : .delete })
     }
 
-    /// Those that the lists of topics name. `*`, which is all of a topic, was not set by a move.
+    /// The replicas in the topics' throttle lists. The wildcard `*` is ignored, because a move never sets it.
     private func throttledReplicas() async throws -> [ThrottledReplica] {
         let topics = try await node.client.topics(includingInternal: true).map { Admin.ConfigResource.topic($0.name) }
         guard !topics.isEmpty else { return [] }

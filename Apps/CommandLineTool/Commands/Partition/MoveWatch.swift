@@ -11,14 +11,14 @@ struct MoveWatch {
         let left: Int64
         let total: Int64
         let noun: String
-        /// Those under way.
+        /// The moves in progress.
         let moves: [Admin.PartitionMoveProgress]
         /// Why nothing moves, where that is known.
         var obstacle: String?
 
         var bytesLeft: Int64 { moves.reduce(0) { $0 + $1.bytesLeft } }
 
-        /// 0 to 1. Of a move under way counts what is copied.
+        /// The overall progress from 0 to 1. A move in progress counts by the share that has been copied.
         var fraction: Double {
             let copied = moves.reduce(0.0) { $0 + $1.copiedShare }
             return (Double(total - left) + copied) / Double(max(total, 1))
@@ -26,7 +26,7 @@ struct MoveWatch {
     }
 
     private static let interval = Duration.milliseconds(500)
-    /// Brokers restart and leaders change while data moves: the watch outlives that.
+    /// How long to retry, because brokers may restart and leaders may change during a move.
     private static let patience = Duration.seconds(60)
 
     let node: NodeSession
@@ -45,7 +45,7 @@ struct MoveWatch {
                 lastAnswer = .now
                 guard now.left > 0 else { return }
                 estimate.observe(left: now.bytesLeft, at: progress.elapsed.nanoseconds)
-                // Only a standstill needs a reason.
+                // Look for a reason only if there is no progress.
                 let absence = try await estimate.bytesPerSecond == nil ? obstacle(to: now.moves) : nil
                 let obstacle = now.obstacle ?? absence
                 progress.update(
@@ -63,7 +63,7 @@ struct MoveWatch {
         return Self.obstacle(absent: copying.intersection(fenced))
     }
 
-    /// Why a move does not go on; nil where nobody is absent.
+    /// Why a move is stuck; nil if no broker is absent.
     ///
     /// - Parameter absent: Brokers that are to get a copy and are not alive.
     static func obstacle(absent: Set<NodeID>) -> String? {

@@ -77,7 +77,7 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 
-    /// As for Kafka's own tool, it is no failure that a partition has the leader that was asked for.
+    /// Elects leaders. As in Kafka's own tool, a partition that already has the requested leader is not a failure.
     private func elect(_ node: NodeSession, validateOnly: Bool) async throws -> [Admin.LeaderElectOutcome] {
         let outcomes = try await node.client.electLeaders(
             of: partitions.map(\.message), unclean ? .unclean : .preferred, validateOnly: validateOnly)

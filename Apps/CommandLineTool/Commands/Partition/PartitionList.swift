@@ -130,10 +130,10 @@ extension Admin.PartitionInfo {
         ]
     }
 
-    /// What the leader says; null where it says nothing.
+    /// A number reported by the leader; null if the leader did not answer.
     private func known(_ number: Int64) -> Document { error == nil ? .integer(number) : .null }
 
-    /// `1, 2, +4, -3`: 4 copies, and 3 goes when it has.
+    /// `1, 2, +4, -3`: replica 4 is being added and replica 3 is being removed.
     fileprivate var shownReplicas: String {
         replicas.map { node in
             addingReplicas.contains(node) ? "+\(node)" : removingReplicas.contains(node) ? "-\(node)" : "\(node)"

@@ -83,7 +83,8 @@ struct PartitionMove: ParsableCommand, NodeCommand {
         try await perform(moves, plan, node, context)
     }
 
-    /// The cluster takes a move to a broker that is down, as Kafka does: it goes on when the broker is back.
+    /// Warns about target brokers that are down. Like Kafka, the cluster accepts the move and continues it when they
+    /// return.
     private func tellAbsent(
         _ plan: [Admin.PartitionMoveOutcome], _ node: NodeSession, _ context: CommandEnvironment
     ) async throws {
@@ -124,7 +125,7 @@ struct PartitionMove: ParsableCommand, NodeCommand {
             : Failure("there is no broker \(from): nothing moves", advice: ["There are \(brokers.listed)."])
     }
 
-    /// What is to change, in the order named; what is right already is left out.
+    /// The moves to make, in the order named. Partitions that are already in place are left out.
     private func chosen(_ node: NodeSession) async throws -> [Admin.PartitionMove] {
         var moves: [Admin.PartitionMove] = []
         for selection in partitions.map(\.message) {

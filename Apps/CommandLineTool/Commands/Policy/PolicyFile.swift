@@ -59,7 +59,7 @@ private struct AnyKey: CodingKey {
 }
 
 extension Decoder {
-    /// A slip in a key must not widen a policy to all topics.
+    /// Rejects unknown keys, because a mistyped key must not widen a policy to all topics.
     fileprivate func allowOnly(_ keys: [some CodingKey]) throws {
         let known = keys.map(\.stringValue)
         for key in try container(keyedBy: AnyKey.self).allKeys where !known.contains(key.stringValue) {

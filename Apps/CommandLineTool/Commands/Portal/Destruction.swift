@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Something that a portal takes away for good.
+/// A permanent deletion through the portal.
 struct Destruction {
-    /// `delete`, of which `deleted` is made.
+    /// The verb, such as `delete`, from which messages also form the past tense.
     let verb: String
     /// `tenant payments`.
     let subject: String
     let name: String
     /// What will be lost, in a sentence.
     let loss: String
-    /// Fails where there is nothing of the name.
+    /// A call that fails if the thing does not exist.
     let existing: PortalCall
-    /// Takes it away.
+    /// The call that deletes it.
     let call: PortalCall
 
     func perform(

@@ -17,7 +17,7 @@ struct PortalTenant: Decodable, Sendable {
     var createdBy = ""
 }
 
-/// What somebody may do in a tenant; each role may do what those before it may.
+/// A member's role in a tenant. Each role includes the rights of those before it.
 enum TenantRole: String, CaseIterable, Comparable, Sendable {
     case viewer, developer, admin
 
@@ -36,7 +36,7 @@ struct PortalApplication: Decodable, Sendable {
     var keyedAt: String?
 }
 
-/// Names an application and holds what its client needs; in no later answer.
+/// An application's identity and client settings, which the portal returns only once.
 struct PortalKey: Decodable, Sendable {
     var name, principal: String
     var clientConfig: ClientSettings
@@ -45,12 +45,12 @@ struct PortalKey: Decodable, Sendable {
 struct PortalTopic: Decodable, Sendable {
     struct Live: Decodable, Sendable {
         var partitions: Int
-        /// Those that differ from the cluster's defaults.
+        /// The settings that differ from the cluster's defaults.
         var settings: [String: String]
     }
 
     var name: String
-    /// Empty where nobody owns it.
+    /// The owning tenant; empty if there is none.
     var tenant: String
     var description, classification: String
     var maskedFields: [String]?
@@ -61,7 +61,7 @@ struct PortalTopic: Decodable, Sendable {
 
 struct PortalRequest: Decodable, Sendable {
     var id, environment, state, topic: String
-    /// nil where somebody asks for a topic.
+    /// nil in a request for a topic.
     var application, operation, expires: String?
     var violations: [String]?
     var tenant, purpose, createdBy, createdAt: String

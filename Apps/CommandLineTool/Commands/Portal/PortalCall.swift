@@ -27,7 +27,7 @@ struct PortalCall: Equatable, Sendable {
 }
 
 extension String {
-    /// As a part of a URL.
+    /// The string percent-encoded for use in a URL.
     fileprivate var escaped: String {
         let plain = CharacterSet(charactersIn: "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~@")
         return addingPercentEncoding(withAllowedCharacters: plain) ?? ""

@@ -17,7 +17,7 @@ struct PortalGroup: ParsableCommand {
         subcommands: [PortalLogin.self, PortalRegister.self, PortalToken.self])
 }
 
-/// With what somebody gets a token.
+/// The credentials that the user exchanges for a token.
 struct PortalLoginOptions: ParsableArguments {
     @Argument(help: "Address of the portal. Without it as for other commands.")
     var url: String?
@@ -42,7 +42,7 @@ struct PortalLoginOptions: ParsableArguments {
         return portal
     }
 
-    /// May ask.
+    /// The email address and password, prompting for those that were not given.
     func credentials(in context: CommandEnvironment) throws -> (email: String, password: String) {
         guard let email = email ?? context.ask("Email") else {
             throw Failure.usage("nobody can be asked for the email address here", advice: ["Give it: --email ADDRESS"])
@@ -146,7 +146,7 @@ extension PortalSession {
         return answer.token
     }
 
-    /// Keeps a token in the profile that is meant; where there is none at all, in a new one.
+    /// Logs in and stores the token in the selected profile, or in a new one if there are no profiles.
     fileprivate func logIn(
         _ email: String, _ password: String, _ connection: ConnectionOptions, _ output: OutputOptions,
         in context: CommandEnvironment
@@ -156,7 +156,7 @@ extension PortalSession {
         let name = connection.profile ?? file.current ?? "default"
         var profile = file[name] ?? Profile(name: name, cluster: connection.cluster ?? NodeAddress.builtIn)
         (profile.portal, profile.token) = (url, token)
-        // Commands run in other folders, too.
+        // Store an absolute path, because later commands may run in other folders.
         profile.portalCA = ca.map { $0 == Login.systemAuthorities ? $0 : URL(filePath: $0).path }
         file.put(profile)
         file.current = file.current ?? name
@@ -169,7 +169,7 @@ extension PortalSession {
 }
 
 extension CommandEnvironment {
-    /// A line that the user types; nil where nobody can be asked.
+    /// Prompts for a line; nil if the terminal is not interactive.
     fileprivate func ask(_ prompt: String) -> String? {
         guard terminal.isInteractive else { return nil }
         console.note("\(prompt): ", terminator: "")

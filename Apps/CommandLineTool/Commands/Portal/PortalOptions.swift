@@ -5,7 +5,7 @@ import ArgumentParser
 /// A command that asks a portal.
 protocol PortalCommand: ToolCommand {
     var portalOptions: PortalOptions { get }
-    /// The profile, and whom to trust.
+    /// The options that select the profile and the trusted authorities.
     var connection: ConnectionOptions { get }
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws
 }
@@ -24,7 +24,7 @@ struct PortalOptions: ParsableArguments {
             valueName: "url"))
     var portal: String?
 
-    /// Flag before variable before profile before what is built in.
+    /// Opens a session. A flag overrides a variable, which overrides the profile, which overrides the default.
     func session(_ connection: ConnectionOptions, in context: CommandEnvironment) throws -> PortalSession {
         func variable(_ name: String) -> String? {
             context.environment[name].flatMap { $0.isEmpty ? nil : $0 }
@@ -34,7 +34,7 @@ struct PortalOptions: ParsableArguments {
         if let name = connection.profile, profile == nil { throw file.unknown(name) }
         let named = portal ?? (connection.profile == nil ? variable("MYELIN_PORTAL") : nil) ?? profile?.portal
         let url = try PortalSession.address(named ?? PortalSession.builtIn)
-        // No portal gets the token of another.
+        // Use the profile's token only for the portal that issued it.
         let own = profile?.portal == url ? profile : nil
         return try PortalSession(
             url, token: variable("MYELIN_TOKEN") ?? own?.token,

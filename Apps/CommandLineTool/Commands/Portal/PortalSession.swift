@@ -8,7 +8,7 @@ struct PortalSession: Sendable {
     static let builtIn = "http://127.0.0.1:8080"
     private static let answerMilliseconds: Int64 = 30_000
     private static let answerBytesMax = 16 << 20
-    /// How often a portal may say that it is busy, and for how long at a time.
+    /// How often to retry when the portal is busy, and the longest wait before each retry.
     private static let patience = (count: 3, secondsMax: 10)
 
     /// `http://host:port`.
@@ -18,7 +18,7 @@ struct PortalSession: Sendable {
     let ca: String?
     var client: HTTPClient
 
-    /// - Parameter url: As `address` gives it.
+    /// - Parameter url: The portal's address, as returned by `address`.
     init(_ url: String, token: String?, ca: String?) throws {
         (self.url, self.token, self.ca) = (url, token, ca)
         var client = HTTPClient(tls: try Login(ca: ca).tls())
@@ -34,21 +34,21 @@ struct PortalSession: Sendable {
         return "\(location.usesTLS ? "https" : "http")://\(location.server)"
     }
 
-    /// What the portal answers.
+    /// Makes a call and decodes the response.
     ///
-    /// - Throws: `Failure` with what it has against the call.
+    /// - Throws: `Failure` with the portal's reason, if it refuses the call.
     func call<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer {
         let answer = try await answer(to: call)
         guard let failure = Failure(answer, from: url, isKnown: token != nil) else { return try decode(answer) }
         throw failure
     }
 
-    /// Does something that has no answer.
+    /// Makes a call whose response has no content of interest.
     func perform(_ call: PortalCall) async throws {
         if let failure = Failure(try await answer(to: call), from: url, isKnown: token != nil) { throw failure }
     }
 
-    /// nil where there is no such thing, or the account may not know of it.
+    /// Like `call`, but returns nil if the resource does not exist or is hidden from the account.
     func find<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer? {
         let answer = try await answer(to: call)
         if answer.status == 404, answer.isProblem { return nil }
@@ -56,7 +56,7 @@ struct PortalSession: Sendable {
         throw failure
     }
 
-    /// All items of a list, whose parts are asked for one after the other.
+    /// Fetches all items of a list, page by page.
     func list<Item: Decodable>(
         _ steps: String..., query: KeyValuePairs<String, String?> = [:], of type: Item.Type = Item.self
     ) async throws -> [Item] {
@@ -82,7 +82,7 @@ struct PortalSession: Sendable {
         }
     }
 
-    /// Asks again where the portal is busy: it does once what comes twice with the same key.
+    /// Sends a call, retrying while the portal is busy. The idempotency key makes a repeated change safe.
     private func answer(to call: PortalCall) async throws -> HTTPResponse {
         var headers = ["accept": "application/json"]
         headers["authorization"] = token.map { "Bearer \($0)" }
@@ -138,9 +138,9 @@ extension Failure {
         let validValue: String?
     }
 
-    /// nil for an answer that is none.
+    /// Returns nil for a successful response.
     ///
-    /// - Parameter isKnown: Whether a token was shown.
+    /// - Parameter isKnown: Whether the request carried a token.
     fileprivate init?(_ answer: HTTPResponse, from url: String, isKnown: Bool) {
         guard !(200..<300).contains(answer.status) else { return nil }
         guard answer.isProblem, let problem = try? JSONDecoder().decode(Problem.self, from: Data(answer.body)) else {

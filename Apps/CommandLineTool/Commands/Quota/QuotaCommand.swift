@@ -13,7 +13,7 @@ struct QuotaCommand: ParsableCommand {
         subcommands: [QuotaList.self, QuotaSet.self, QuotaRemove.self])
 }
 
-/// Whom a quota is for.
+/// The entity that a quota applies to.
 struct QuotaEntityOptions: ParsableArguments {
     @Option(help: ArgumentHelp("A user.", valueName: "name"))
     var user: String?

@@ -40,7 +40,7 @@ struct TenantList: ParsableCommand, PortalCommand {
 
 private struct TenantListReport: Report {
     let tenants: [PortalTenant]
-    /// Of the account, by tenant.
+    /// The account's role in each tenant.
     let roles: [String: String]
 
     var document: Document {
@@ -71,7 +71,7 @@ extension PortalTenant {
     }
 }
 
-/// What people know of a tenant.
+/// A tenant's contact and cost centre.
 struct TenantFactOptions: ParsableArguments {
     @Option(help: "Where others ask the team: a channel, an address.")
     var contact: String?

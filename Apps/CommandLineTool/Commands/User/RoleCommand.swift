@@ -71,7 +71,7 @@ struct RoleListReport: Report {
     }
 }
 
-/// Role, users, and whether it is for real.
+/// The role, the users and the dry-run flag.
 struct RoleChangeOptions: ParsableArguments {
     @Argument(help: "Name of the role.", completion: .roles)
     var role: String

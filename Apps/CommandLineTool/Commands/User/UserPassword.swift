@@ -106,7 +106,7 @@ struct UserPassword: ParsableCommand, NodeCommand {
 }
 
 extension NodeSession {
-    /// For all mechanisms, because clients differ in which they know.
+    /// Sets the password for each of `mechanisms`, because clients differ in which ones they support.
     fileprivate func setPassword(
         _ password: String, of user: String, for mechanisms: [SaslMechanism], _ validateOnly: Bool
     ) async throws {
@@ -120,7 +120,7 @@ private struct PasswordReport: Report {
     let name: String
     /// `created` or `changed`.
     let verb: String
-    /// nil: the caller knows it.
+    /// The password to show; nil if the user supplied it.
     let password: String?
     let validateOnly: Bool
     let advice: String?

@@ -110,9 +110,9 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         try context.show(FeatureListReport(features: features), as: outputOptions.output)
     }
 
-    /// The lowest level of each feature that the cluster accepts; tells which features cannot go down, and why.
+    /// The lowest level of each feature that the cluster accepts. Prints which features cannot be lowered, and why.
     ///
-    /// - Throws: the reason itself where none can.
+    /// - Throws: The cluster's refusal, if no feature can be lowered.
     private func lowestLevels(
         of features: [Admin.FeatureInfo], _ node: NodeSession, _ context: CommandEnvironment
     ) async throws -> [Admin.FeatureUpdate] {
@@ -134,7 +134,7 @@ struct ClusterUpgrade: ParsableCommand, NodeCommand {
         return updates
     }
 
-    /// Why the cluster does not go down to a level; nil when it would.
+    /// Why the cluster refuses to downgrade to a level; nil if it would accept.
     private func validateDowngrade(_ update: Admin.FeatureUpdate, _ node: NodeSession) async throws(RPCError)
         -> RPCError?
     {

@@ -4,7 +4,7 @@ import AdminClient
 import Primitives
 import WireProtocol
 
-/// Restarts nodes one after the other, each only while all others are well.
+/// Restarts nodes one at a time, and only while all other nodes are healthy.
 struct RollingRestart {
     /// What became of one node.
     struct Step: Sendable {
@@ -13,16 +13,16 @@ struct RollingRestart {
     }
 
     private static let interval = Duration.milliseconds(500)
-    /// How long nothing may be in the way before the cluster counts as well. Longer than a node that went silent is taken for
-    /// well: a controller for `UpgradePlan.silenceMillisecondsMax`, a broker until its session ends, 2 s.
+    /// How long there must be no obstacle before the cluster counts as healthy. This is longer than a silent node can
+    /// still look healthy: `UpgradePlan.silenceMillisecondsMax` for a controller, the 2 s session for a broker.
     private static let calm = Duration.seconds(3)
 
     let roster: Roster
     let context: CommandEnvironment
     let connection: ConnectionOptions
-    /// Restarts a node; nil asks brokers to stop, for their supervisor to start them again.
+    /// The shell command that restarts a node. If nil, brokers are asked to stop and their supervisor restarts them.
     let restartCommand: String?
-    /// How long a node may take, and how long the cluster may need to be well before it.
+    /// The time limit for a node to come back, and for the cluster to become healthy before a restart.
     let patience: Duration
 
     func run(_ nodes: [UpgradeNode]) async throws -> [Step] {
@@ -35,7 +35,7 @@ struct RollingRestart {
                 throw CancellationError()
             }
             let share = Double(index) / Double(nodes.count)
-            // Later ones follow on the calm that ended the restart before them.
+            // Later nodes need no wait here, because the previous restart ended by waiting for a healthy cluster.
             if index == 0 { try await untilWell(before: node) { progress.update(share, "before \(node): \($0)") } }
             let start = ContinuousClock.now
             let startedAt = try await startTime(of: node)
@@ -76,13 +76,13 @@ struct RollingRestart {
                     advice: ["Look at its log. No other node was touched.", "What is wrong: myelin doctor"])
             }
         } catch let error as RPCError where error.isRetryable || error.code == .deadlineExceeded {
-            // No other broker could be asked either: mostly there is none.
+            // No other broker answered either, usually because there is none.
             throw Failure(
                 "\(node) was \(deed), and nothing has started it again: \(error.message)", advice: remedies(for: node))
         }
     }
 
-    /// Returns when there was nothing in the way for a while; throws `refusal` when there is something after `patience`.
+    /// Returns once there has been no obstacle for `calm`. Throws `refusal` if there still is one after `patience`.
     private func untilCalm(
         _ tell: (String) -> Void, _ obstacles: (Admin.ClusterInfoResponse) -> [String],
         refusal: ([String]) -> Failure
@@ -113,7 +113,7 @@ struct RollingRestart {
 
     // MARK: Restarting
 
-    /// Does `work` to its end, also when the command is asked to stop: a node that is down must come back.
+    /// Runs `work` to its end even if the command is interrupted, because a node that is down must come back.
     private func finishing(
         _ node: UpgradeNode, _ progress: Progress, _ work: @escaping @Sendable () async throws -> Void
     ) async throws {

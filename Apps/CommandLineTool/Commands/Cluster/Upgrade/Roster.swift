@@ -3,7 +3,7 @@
 import AdminClient
 import WireProtocol
 
-/// The brokers of a cluster as places to ask: while one restarts, another answers.
+/// Clients for all brokers of a cluster, so that another broker can answer while one restarts.
 actor Roster {
     private static let callMilliseconds: Int64 = 5_000
     private static let pause = Duration.milliseconds(500)
@@ -12,8 +12,8 @@ actor Roster {
     private let first: AdminClient
 
     /// - Parameters:
-    ///   - first: Asked first, and left open at the end.
-    ///   - address: Whose credentials count for all.
+    ///   - first: The client that is asked first. It is left open at the end.
+    ///   - address: Supplies the credentials for all other clients.
     init(_ first: AdminClient, _ info: Admin.ClusterInfoResponse, at address: NodeAddress) throws(RPCError) {
         var clients = [first]
         for broker in info.brokers {
@@ -32,9 +32,9 @@ actor Roster {
         for client in clients where client !== first { await client.close() }
     }
 
-    /// Puts a question to the first broker that answers it; who does not answer is asked last from then on.
+    /// Asks the brokers in turn until one answers. A broker that does not answer moves to the end of the list.
     ///
-    /// - Throws: the last error when nobody answers until `deadline`.
+    /// - Throws: The last error, if no broker answers before `deadline`.
     func ask<Answer: Sendable>(
         until deadline: ContinuousClock.Instant, _ question: @Sendable (AdminClient) async throws -> Answer
     ) async throws -> Answer {

@@ -4,14 +4,15 @@ import Foundation
 
 /// Runs a command of the user's.
 enum Shell {
-    /// `POSIX_SPAWN_SETSID`, which spawn.h shows to GNU sources only.
+    /// `POSIX_SPAWN_SETSID`, which spawn.h declares only under `_GNU_SOURCE`.
     private static let ownSession: Int32 = 0x80
 
-    /// Returns when the shell itself has ended, whatever it left running: Foundation's `Process` would wait for those too,
-    /// because they inherit the descriptor by which it notices the end.
+    /// Returns when the shell has exited, even if it left processes running. Foundation's `Process` would wait for
+    /// those too, because they inherit the descriptor that it uses to detect the exit.
     ///
-    /// The command has a session of its own: the terminal's Ctrl-C does not reach it, and it has nobody to ask for a password.
-    /// - Returns: its exit status, 128 more than the signal that ended it. Its output goes to standard error.
+    /// The command runs in its own session, so Ctrl-C does not reach it and it cannot prompt for a password. Its output
+    /// goes to standard error.
+    /// - Returns: The exit status, or 128 plus the number of the signal that ended it.
     static func run(_ command: String) async throws -> Int32 {
         try await withCheckedThrowingContinuation { done in
             Thread.detachNewThread { done.resume(with: Result { try spawn(command) }) }
@@ -27,7 +28,7 @@ enum Shell {
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
         defer { posix_spawnattr_destroy(&attributes) }
-        // Threads of ours block signals, and a command that inherited that could not be ended by one.
+        // Our threads block signals. A command that inherited that mask could not be stopped by a signal.
         var blocked = sigset_t()
         sigemptyset(&blocked)
         posix_spawnattr_setsigmask(&attributes, &blocked)

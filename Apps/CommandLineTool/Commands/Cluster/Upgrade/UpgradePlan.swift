@@ -9,7 +9,7 @@ package struct UpgradeNode: Hashable, Sendable, CustomStringConvertible {
 
     package let role: Role
     package let id: NodeID
-    /// As it registered.
+    /// The host that the node registered with.
     package let host: String
 
     package init(role: Role, id: NodeID, host: String) {
@@ -23,11 +23,11 @@ package struct UpgradeNode: Hashable, Sendable, CustomStringConvertible {
 
 /// Which nodes are restarted, in which order, and when the next one may be.
 package enum UpgradePlan {
-    /// A controller that was not heard of for so long does not keep up. The active one asks for a sign of life every 150 ms.
+    /// A controller that has been silent for this long is not keeping up. The active one contacts it every 150 ms.
     fileprivate static let silenceMillisecondsMax: Int64 = 1_000
 
-    /// Controllers first, because a controller understands brokers that are older than itself; the active one last of them, so
-    /// that leadership changes once.
+    /// The nodes in restart order. Controllers come first, because a controller understands older brokers. The active
+    /// controller is the last of them, so that leadership changes only once.
     package static func nodes(of info: Admin.ClusterInfoResponse) -> [UpgradeNode] {
         let brokers = info.brokers.map { UpgradeNode(role: .broker, id: $0.nodeID, host: $0.rpcHost) }
         let brokerAddresses = Set(
@@ -41,7 +41,7 @@ package enum UpgradePlan {
         } + brokers
     }
 
-    /// What has to heal before a node may be stopped; empty when nothing has.
+    /// The problems that must clear before a node may be stopped; empty if there are none.
     package static func obstacles(in info: Admin.ClusterInfoResponse) -> [String] {
         var obstacles: [String] = []
         if info.controllerID.rawValue < 0 {
@@ -63,9 +63,9 @@ package enum UpgradePlan {
         return obstacles
     }
 
-    /// What a node that was restarted still lacks to be back; nil when it is.
+    /// Why a restarted node does not count as back yet; nil if it does.
     ///
-    /// - Parameter startedAt: When the process began that was to end; of a broker.
+    /// - Parameter startedAt: For a broker, the start time of the process that was stopped.
     package static func absence(
         of node: UpgradeNode, since startedAt: Timestamp, in info: Admin.ClusterInfoResponse
     ) -> String? {
@@ -83,7 +83,7 @@ package enum UpgradePlan {
 
     /// The command that restarts `node`.
     ///
-    /// - Returns: nil where it names the host and that is no host, which a shell must not see.
+    /// - Returns: nil if the template uses the host and the host has characters that are unsafe in a shell.
     package static func command(_ template: String, for node: UpgradeNode) -> String? {
         let isHost = node.host.utf8.allSatisfy { byte in
             switch byte {
@@ -108,7 +108,7 @@ package enum UpgradePlan {
         }
     }
 
-    /// The levels that a feature may go back to, lowest first. Which of them can say what is stored, the cluster knows.
+    /// The levels that a feature might be lowered to, lowest first. Only the cluster knows which can hold its data.
     package static func lowerLevels(of feature: Admin.FeatureInfo) -> [Admin.FeatureUpdate] {
         stride(from: feature.supportedLevelMin, to: feature.finalizedLevel, by: 1).map { level in
             .with { ($0.name, $0.level) = (feature.name, level) }
@@ -117,14 +117,14 @@ package enum UpgradePlan {
 }
 
 extension Admin.BrokerInfo {
-    /// Where it answers RPC; the host of its first listener where it did not say.
+    /// The host of the broker's RPC endpoint, or of its first endpoint if it lists none for RPC.
     fileprivate var rpcHost: String {
         (endpoints.first { $0.listenerName == "RPC" } ?? endpoints.first)?.host ?? ""
     }
 }
 
 extension Admin.ControllerInfo {
-    /// Heard of just now, and at most a moment's records behind.
+    /// Whether the controller was heard from recently and is fewer than 1,000 records behind.
     fileprivate var keepsUp: Bool {
         (0..<UpgradePlan.silenceMillisecondsMax).contains(lastContactMilliseconds)
             && (0..<1_000).contains(lagRecordCount)
