@@ -72,7 +72,7 @@ package struct Configuration {
         _ mapping: Yams.Node.Mapping, prefix: String, into entries: inout [String: String], path: String
     ) throws {
         for (key, value) in mapping {
-            guard let name = key.scalar?.string else { throw UsageError("--config \(path): a key is no text") }
+            guard let name = key.scalar?.string else { throw UsageError("--config \(path): a key is not a string") }
             switch value {
             case .mapping(let inner): try flatten(inner, prefix: prefix + name + ".", into: &entries, path: path)
             case .sequence(let items):

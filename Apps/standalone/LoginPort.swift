@@ -37,7 +37,7 @@ struct LoginPort {
         guard known != number else { return }
         if let known {
             log.logger.warning(
-                "applications of the portal log in at port \(number) from now on, and no more at \(known)")
+                "applications of the portal log in at port \(number) from now on, instead of \(known)")
         }
         try FileManager.default.createDirectory(
             atPath: (path as NSString).deletingLastPathComponent, withIntermediateDirectories: true)

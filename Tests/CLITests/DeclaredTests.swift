@@ -65,7 +65,7 @@ struct DeclaredTests {
         arguments: [
             (
                 "topics:\n- name: pay.a\n  partitons: 3\n",
-                ":3: 'partitons' is no part of a topic; did you mean 'partitions'?"
+                ":3: 'partitons' is not a field of a topic; did you mean 'partitions'?"
             ),
             ("topics:\n- name: pay.a\n  partitions: many\n", ":3: 'partitions' has to be a whole number"),
             ("topics:\n- name: pay.a\n  partitions: 3\n  partitions: 4\n", "'partitions' stands here twice"),
@@ -73,7 +73,7 @@ struct DeclaredTests {
             ("topics:\n- name: pay.a\n  settings:\n    retention.ms: long\n", ":4: retention.ms: 'long' is not"),
             ("topics:\n  name: pay.a\n", ":1: 'topics' has to be a list"),
             ("topics:\n- orders\n", "whose topic 'orders' is"),
-            ("topics:\n\t- pay.a\n", ":2: this is no YAML"), ("applications: [billing]\n", "lacks its tenant"),
+            ("topics:\n\t- pay.a\n", ":2: this is not valid YAML"), ("applications: [billing]\n", "lacks its tenant"),
             ("tenants:\n- {name: pay, members: {a@b.c: boss}}\n", "one of viewer, developer, admin, not 'boss'"),
             ("access:\n- {application: pay.x, topic: shop.y}\n", ":2: an access lacks 'purpose'"),
         ])

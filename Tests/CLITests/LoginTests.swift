@@ -51,7 +51,7 @@ struct LoginTests {
             #expect(await tool(list + ["--ca", folder + "/nothing.pem"]).errors.contains("nothing.pem cannot be read"))
             try await ScriptedNode.with { plain in
                 let run = await tool(["topic", "list", "--cluster", plain.address, "--ca", folder + "/ca.pem"])
-                #expect(run.errors.contains("speaks no TLS"), "\(run.errors)")
+                #expect(run.errors.contains("does not use TLS"), "\(run.errors)")
             }
         }
     }

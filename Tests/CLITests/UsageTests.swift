@@ -57,7 +57,7 @@ struct UsageTests {
     func wrongAddress() async {
         let run = await tool(["topic", "list", "--cluster", "host:port"])
         #expect(run.status == .usage)
-        #expect(run.errors.contains("'host:port' is no address"))
+        #expect(run.errors.contains("'host:port' is not a valid address"))
     }
 
     @Test("nobody at the address: how to start a node, and status 1")

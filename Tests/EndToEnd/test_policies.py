@@ -122,7 +122,7 @@ def test_the_tool_tests_and_lists(guarded, tmp_path):
 
     (tmp_path / "slip.yaml").write_text(POLICIES.replace("topics:", "topic:"))
     slip = guarded.myelin("policy", "set", "-f", str(tmp_path / "slip.yaml"), check=False)
-    assert slip.returncode == 2 and "'topic' is none of name, topics, rules" in slip.stderr
+    assert slip.returncode == 2 and "'topic' is not one of name, topics, rules" in slip.stderr
     wrong = guarded.myelin("policy", "set", "sizes", "retention.m=..7d", check=False)
     assert wrong.returncode == 1 and "did you mean 'retention.ms'" in wrong.stderr
 

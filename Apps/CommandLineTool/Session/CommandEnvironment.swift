@@ -47,7 +47,7 @@ package struct CommandEnvironment: Sendable {
         guard !isAgreed else { return }
         guard terminal.isInteractive else {
             throw Failure.usage(
-                "\(deed.joined(separator: " ")) Nobody can be asked here, so nothing was done",
+                "\(deed.joined(separator: " ")) There is no terminal to confirm at, so nothing was done",
                 advice: ["Add --yes to do it, or --dry-run to see what it would do."])
         }
         // Only the last line is escaped. Earlier ones may be a table, which is escaped already and may have bold

@@ -70,7 +70,7 @@ extension Login {
         let name = mechanism ?? SaslMechanism.scramSHA512.rawValue
         guard let mechanism = SaslMechanism(rawValue: name.uppercased()) else {
             throw Failure.usage(
-                "'\(name)' is no way to log in",
+                "'\(name)' is not a supported SASL mechanism",
                 advice: ["There are \(SaslMechanism.allCases.map(\.rawValue).joined(separator: ", "))."])
         }
         credentials.login = (user, try password(of: user, in: context), mechanism)

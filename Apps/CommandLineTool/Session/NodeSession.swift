@@ -101,7 +101,7 @@ extension ConnectionOptions {
     private func checked(_ list: String) throws -> [String] {
         guard let flaw = NodeAddress.flaw(in: list) else { return NodeAddress.parts(of: list) }
         throw Failure.usage(
-            "'\(flaw)' is no address", advice: ["Write host:port, for example \(NodeAddress.builtIn)."])
+            "'\(flaw)' is not a valid address", advice: ["Write host:port, for example \(NodeAddress.builtIn)."])
     }
 }
 
@@ -184,7 +184,7 @@ extension NodeAddress {
                     "\(node) speaks TLS only\(source)", advice: ["Say whom to trust: --ca FILE"] + Self.loginAdvice)
             case .speaks(.unknown) where credentials.tls != nil:
                 return Failure(
-                    "\(node) speaks no TLS\(source)",
+                    "\(node) does not use TLS\(source)",
                     advice: ["Leave out authority and certificate, or have the node serve TLS: its myelin.rpc.tls."])
             default: continue
             }

@@ -23,7 +23,7 @@ public enum ListenerFault: Error, Hashable, Sendable, CustomStringConvertible {
         switch self {
         case .portInUse(let address): "\(address) is in use by another process"
         case .notPermitted(let address): "not permitted to listen on \(address)"
-        case .addressUnusable(let address): "\(address) is no address of this machine"
+        case .addressUnusable(let address): "\(address) is not an address of this machine"
         case .failed(let address, let errno): "cannot listen on \(address): error \(errno)"
         }
     }

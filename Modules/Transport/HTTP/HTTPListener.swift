@@ -61,12 +61,12 @@ extension HTTPRequest {
     /// - Parameter respond: Answers a request for one of `pages`.
     public func read(_ pages: [String], _ respond: () async -> HTTPResponse) async -> HTTPResponse {
         guard pages.contains(path) else {
-            return HTTPResponse(status: 404, text: "there are \(pages.joined(separator: ", "))\n")
+            return HTTPResponse(status: 404, text: "not found; the pages are \(pages.joined(separator: ", "))\n")
         }
         if ["GET", "HEAD"].contains(method) { return await respond() }
         var response =
             method == "OPTIONS"
-            ? await respond() : HTTPResponse(status: 405, text: "\(method) is not answered: these pages are read\n")
+            ? await respond() : HTTPResponse(status: 405, text: "\(method) is not allowed: these pages are read-only\n")
         response.headers["allow"] = "GET, HEAD, OPTIONS"
         return response
     }

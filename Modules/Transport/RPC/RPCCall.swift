@@ -124,7 +124,7 @@ public final class RPCCall: @unchecked Sendable {
             waiting = nil
             offer(item, done)
         case .handshakeCompleted, .requestReceived, .responseReceived, .peerIsLeaving, .closed:
-            preconditionFailure("\(event) is no event of a call at the server")
+            preconditionFailure("\(event) is not an event of a call at the server")
         }
     }
 

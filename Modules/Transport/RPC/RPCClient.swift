@@ -241,7 +241,7 @@ final class RPCClientLink: RPCLinkOwner, Equatable, @unchecked Sendable {
             guard let login = client.credentials.login else { return client.linkDidOpen(self) }
             if login.mechanism.revealsSecret, client.credentials.tls == nil {
                 throw RPCError(
-                    .refused, "\(login.mechanism.rawValue) would show the password to everybody on the way",
+                    .refused, "\(login.mechanism.rawValue) would send the password unencrypted",
                     remedy: "Use TLS, or SCRAM-SHA-256.")
             }
             logIn(RPCLogin(user: login.user, password: login.password, login.mechanism))

@@ -172,7 +172,7 @@ final class RPCClientCall: @unchecked Sendable {
             waiting = nil
             offer(item, done)
         case .handshakeCompleted, .requestReceived, .endReceived, .peerIsLeaving, .closed:
-            preconditionFailure("\(event) is no event of a call at the client")
+            preconditionFailure("\(event) is not an event of a call at the client")
         }
     }
 

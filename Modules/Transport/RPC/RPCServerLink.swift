@@ -58,7 +58,7 @@ final class RPCServerLink: RPCLinkOwner {
         guard security.isRequired, client.proof == .none else { return }
         link.command { $0.isPeerProved = false }
         loginTimer = link.loop.schedule(afterMilliseconds: Self.loginMilliseconds) { [weak link] in
-            link?.command { $0.close(RPCError(.handshakeTimeout, "nobody has logged in on the connection")) }
+            link?.command { $0.close(RPCError(.handshakeTimeout, "the caller did not log in within the time allowed")) }
         }
     }
 

@@ -48,7 +48,7 @@ public struct RPCServerSecurity: Sendable {
         }
         guard client.proof == .none else { return nil }
         return RPCError(
-            .unauthorized, "the node serves nobody who does not say who it is",
+            .unauthorized, "the node serves only authenticated callers",
             remedy: "Give a user and a password, or a certificate.")
     }
 }

@@ -15,7 +15,7 @@ enum OpenSSLErrors {
         ERR_clear_error()
         // OpenSSL reports a wrong version number when the peer sends something other than TLS.
         if ERR_GET_LIB(code) == ERR_LIB_SSL, ERR_GET_REASON(code) == SSL_R_WRONG_VERSION_NUMBER {
-            return "the other end speaks no TLS"
+            return "the other end does not use TLS"
         }
         guard let reason = unsafe ERR_reason_error_string(code) else { return "error \(code)" }
         return unsafe String(cString: reason)

@@ -26,7 +26,7 @@ extension TLSFault: CustomStringConvertible {
         case .unreadable(let path, let reason): "\(path) cannot be read: \(reason)"
         case .noCertificate(let path): "\(path) has no certificate in PEM form"
         case .noOwnCertificate: "there is no certificate: set ssl.keystore.location"
-        case .noKey(let path): "\(path) has no private key in PEM form, or its password is another"
+        case .noKey(let path): "\(path) has no private key in PEM form, or its password is wrong"
         case .keyOfAnother(let keyPath, let certificatePath):
             "the private key in \(keyPath) does not belong to the first certificate in \(certificatePath)"
         case .notValidNow(let path, let start, let end):

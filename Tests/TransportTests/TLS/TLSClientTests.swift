@@ -37,7 +37,7 @@ struct TLSClientTests {
         "a server that does not prove who it is is not told anything",
         arguments: [
             ("server-only.pem", "IP address mismatch"), ("stranger.pem", "unable to get local issuer certificate"),
-            ("client.pem", "certificate purpose"), (nil, "speaks no TLS"),
+            ("client.pem", "certificate purpose"), (nil, "does not use TLS"),
         ])
     func refuses(certificate: String?, reason: String) async throws {
         let error = try await answer(of: certificate)

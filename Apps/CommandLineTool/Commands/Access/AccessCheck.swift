@@ -9,7 +9,7 @@ import WireProtocol
 
 struct AccessCheck: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
-        commandName: "check", abstract: "Says whether somebody may do something, and which rule decides.",
+        commandName: "check", abstract: "Says whether a user may do something, and which rule decides.",
         discussion: """
             Takes what acl allow takes. Rules for single addresses count only with --host. The status is 1 when something is not \
             allowed.
@@ -27,7 +27,7 @@ struct AccessCheck: ParsableCommand, NodeCommand {
     func validate() throws {
         try rules.checkWhole()
         if let pattern = rules.resources.patterns.first(where: { $0.match == .prefixed }) {
-            throw ValidationError("'\(pattern.name)*' stands for many: name one \(pattern.kind.word)")
+            throw ValidationError("'\(pattern.name)*' is a pattern: name one \(pattern.kind.word)")
         }
     }
 
@@ -109,7 +109,7 @@ extension AccessCheckReport.Check {
         case .noRule: ["no rule allows it; this would: \(question.command)"]
         case .superUser: ["super.users names the user or one of its roles: rules do not count"]
         case .openWithoutRules: ["no rule is about it, and allow.everyone.if.no.acl.found is true"]
-        case .notEnforced: ["the cluster heeds no access rules: authorizer.class.name is not set"]
+        case .notEnforced: ["the cluster does not enforce access rules: authorizer.class.name is not set"]
         }
     }
 }

@@ -34,7 +34,7 @@ struct AccessList: ParsableCommand, NodeCommand {
             AccessListReport(rules: rules, isEnforced: answer.isEnforced), as: outputOptions.output)
         if !answer.isEnforced {
             context.console.tell(
-                "the cluster does not heed access rules: everybody may do everything",
+                "the cluster does not enforce access rules: everybody may do everything",
                 advice: ["Set authorizer.class.name to StandardAuthorizer on every node."])
         }
     }

@@ -41,7 +41,7 @@ struct AuditSearch: ParsableCommand, NodeCommand {
 
     private static func outcome(_ text: String) throws -> AuditEvent.Outcome {
         guard let outcome = AuditEvent.Outcome(rawValue: text) else {
-            throw ValidationError("'\(text)' is none of done, denied, failed, waived")
+            throw ValidationError("'\(text)' is not one of done, denied, failed, waived")
         }
         return outcome
     }
@@ -49,7 +49,7 @@ struct AuditSearch: ParsableCommand, NodeCommand {
     func validate() throws {
         for (name, text) in [("--since", since), ("--until", until)] {
             if let text, StartText.time(text, now: Date.timestamp) == nil {
-                throw ValidationError("'\(text)' is no time for \(name)")
+                throw ValidationError("'\(text)' is not a valid time for \(name)")
             }
         }
     }

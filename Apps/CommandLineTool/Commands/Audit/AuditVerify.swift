@@ -155,7 +155,7 @@ extension AuditVerification.Finding {
 extension AuditVerification.Flaw {
     fileprivate var text: String {
         switch self {
-        case .unreadable: "is no entry of the audit"
+        case .unreadable: "is not a valid audit entry"
         case .altered: "was changed"
         case .replaced: "was written anew, or the one before it"
         case .outOfOrder: "stands behind later ones"

@@ -34,7 +34,7 @@ struct BenchProduce: ParsableCommand, NodeCommand {
     @Option(help: "Compression of the batches.")
     var compression = Compression.none
 
-    @Option(help: "Who must have a record: all in-sync replicas, the leader (1), or nobody asks (0).")
+    @Option(help: "Acknowledgements to wait for: all in-sync replicas, the leader (1), or none (0).")
     var acks = Acks.all
 
     @OptionGroup var topicOptions: BenchTopicOptions

@@ -38,7 +38,7 @@ struct CertificateFolderOptions: ParsableArguments {
 func checkCertificateNames(_ names: [String]) throws {
     if names.isEmpty { throw ValidationError("Name at least one certificate") }
     if let flaw = names.first(where: { !CertificateHolder.isName($0) }) {
-        throw ValidationError("'\(flaw)' is no name of a certificate: write broker-1 for broker-1.pem")
+        throw ValidationError("'\(flaw)' is not a certificate name: write broker-1 for broker-1.pem")
     }
 }
 

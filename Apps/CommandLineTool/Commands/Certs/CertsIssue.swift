@@ -55,14 +55,14 @@ struct CertsIssue: ParsableCommand, ToolCommand {
 
     private static func role(_ text: String) throws -> ClientIdentity.NodeRole {
         if let role = ClientIdentity.NodeRole(rawValue: text) { return role }
-        throw ValidationError("'\(text)' is no process of a cluster; there are broker, controller and portal")
+        throw ValidationError("'\(text)' is not a valid role: use broker, controller or portal")
     }
 
     func validate() throws {
         try checkDays(days)
         guard CertificateHolder.isName(name), name != CertificateFolder.authorityName else {
             throw ValidationError(
-                "'\(name)' is no name for a certificate: use up to 64 letters, digits, '.', '-', '_' and '@'")
+                "'\(name)' is not a valid certificate name: use up to 64 letters, digits, '.', '-', '_' and '@'")
         }
         guard node != nil else {
             if cluster != nil || !hosts.isEmpty {
@@ -72,12 +72,13 @@ struct CertsIssue: ParsableCommand, ToolCommand {
         }
         guard let cluster, CertificateHolder.isName(cluster) else {
             throw ValidationError(
-                cluster.map { "'\($0)' is no name for a cluster: use letters, digits, '.', '-' and '_'" }
+                cluster.map { "'\($0)' is not a valid cluster name: use letters, digits, '.', '-' and '_'" }
                     ?? "Say which cluster the node belongs to: --cluster NAME, the same for all of its nodes")
         }
         if hosts.isEmpty { throw ValidationError("Say by which names others connect to the node: --host b1,10.0.0.1") }
         if let flaw = hosts.first(where: { !CertificateHolder.isHost($0) }) {
-            throw ValidationError("'\(flaw)' is no host: write a DNS name or a numeric address, without a port")
+            throw ValidationError(
+                "'\(flaw)' is not a valid host: write a DNS name or a numeric address, without a port")
         }
     }
 

@@ -161,7 +161,8 @@ struct VoterChangeOptions: ParsableArguments {
 
     static func address(_ text: String) throws -> NetworkAddress {
         guard let found = NetworkAddress(parsing: text, portDefault: 9191) else {
-            throw Failure.usage("'\(text)' is no address", advice: ["Write host:port, for example 10.0.0.4:9191."])
+            throw Failure.usage(
+                "'\(text)' is not a valid address", advice: ["Write host:port, for example 10.0.0.4:9191."])
         }
         return found
     }

@@ -71,7 +71,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
     private func tellInterrupted(_ console: Console) {
         let command = connection.repeated(in: "myelin cluster drain \(id.node)")
         console.tell(
-            "broker \(id.node) goes on draining, more slowly while nobody waits",
+            "broker \(id.node) goes on draining, but more slowly without this command",
             advice: ["Wait for it again: \(command) --yes", "Take it back: \(command) --undo"]
                 + (throttle == nil
                     ? [] : ["Take its throttle away: \(connection.repeated(in: "myelin partition move --watch"))"]))
@@ -97,7 +97,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
                 throw Failure("broker \(id.node) is not registered any more")
             }
             guard broker.isDraining else {
-                throw Failure("somebody ended the drain of broker \(id.node)")
+                throw Failure("another command ended the drain of broker \(id.node)")
             }
             // Only a limited number of partitions move at a time, and asking again starts the next ones.
             if broker.replicaCount > 0 { _ = try await node.client.drainBroker(id.node) }

@@ -29,7 +29,7 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
 
     func validate() throws {
         for assignment in set where Int32(assignment.value) == nil {
-            throw ValidationError("'\(assignment.value)' is no level of \(assignment.key)")
+            throw ValidationError("'\(assignment.value)' is not a valid level of \(assignment.key)")
         }
     }
 

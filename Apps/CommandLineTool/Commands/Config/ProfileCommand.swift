@@ -49,7 +49,8 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
         }
         if name.isEmpty { throw ValidationError("A profile needs a name") }
         if let flaw = NodeAddress.flaw(in: address) {
-            throw ValidationError("'\(flaw)' is no address: write host:port, for example \(NodeAddress.builtIn)")
+            throw ValidationError(
+                "'\(flaw)' is not a valid address: write host:port, for example \(NodeAddress.builtIn)")
         }
     }
 
@@ -84,7 +85,7 @@ extension ProfileAdd {
         if let password = try context.askSecret("Password of \(loginOptions.login ?? "the user")") {
             return password
         }
-        throw Failure.usage("nobody can be asked for a password here", advice: ["Name a file: --password-file FILE"])
+        throw Failure.usage("there is no terminal to ask for a password", advice: ["Name a file: --password-file FILE"])
     }
 }
 

@@ -54,11 +54,11 @@ extension Failure {
         case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _),
             .composer(_, let problem, let mark, _):
             self = .usage(
-                "\(file):\(mark.line): this is no YAML: \(problem)",
+                "\(file):\(mark.line): this is not valid YAML: \(problem)",
                 advice: ["Indent with spaces, no tabs, and put texts with ': ' or '#' between quotes."])
         case .duplicatedKeysInMapping(let names, let context):
             self = .usage("\(file):\(context.mark.line): '\(names.joined(separator: "', '"))' stands here twice")
-        default: self = .usage("\(file) is no YAML: \(reason(error))")
+        default: self = .usage("\(file) is not valid YAML: \(reason(error))")
         }
     }
 }

@@ -85,7 +85,7 @@ struct FileValue {
             guard let field = known.first(where: { $0.plainLetters == key.plainLetters }) else {
                 let nearest = Nearest.name(to: key, among: known)
                 throw value.wrong(
-                    "'\(key)' is no part of \(name)" + (nearest.map { "; did you mean '\($0)'?" } ?? ""),
+                    "'\(key)' is not a field of \(name)" + (nearest.map { "; did you mean '\($0)'?" } ?? ""),
                     advice: "There are \(known.joined(separator: ", ")).")
             }
             guard fields.updateValue(value, forKey: field) == nil else {

@@ -37,7 +37,7 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
 
     func validate() throws {
         if OffsetTargetText.parse(to) == nil {
-            throw ValidationError("'\(to)' is no target for --to. \(OffsetTargetText.help)")
+            throw ValidationError("'\(to)' is not a valid target for --to. \(OffsetTargetText.help)")
         }
     }
 

@@ -4,7 +4,7 @@ import ArgumentParser
 
 struct PolicyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "policy", abstract: "Says what topics must be like, whoever makes or changes them.",
+        commandName: "policy", abstract: "Says what topics must be like, however they are created or changed.",
         discussion: """
             A rule names a thing and what it must be. Things are name, partitions, replication.factor and every setting of topics.
 

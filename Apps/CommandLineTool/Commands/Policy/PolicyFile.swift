@@ -63,7 +63,7 @@ extension Decoder {
     fileprivate func allowOnly(_ keys: [some CodingKey]) throws {
         let known = keys.map(\.stringValue)
         for key in try container(keyedBy: AnyKey.self).allKeys where !known.contains(key.stringValue) {
-            let text = "'\(key.stringValue)' is none of \(known.joined(separator: ", "))"
+            let text = "'\(key.stringValue)' is not one of \(known.joined(separator: ", "))"
             throw DecodingError.dataCorrupted(.init(codingPath: codingPath, debugDescription: text))
         }
     }

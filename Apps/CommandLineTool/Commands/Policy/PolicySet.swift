@@ -6,7 +6,7 @@ import WireProtocol
 
 /// A policy on the command line, or several in a file.
 struct PolicyOptions: ParsableArguments {
-    @Argument(help: "Name of the policy, which refusals tell.", completion: .policies)
+    @Argument(help: "Name of the policy, which appears in refusals.", completion: .policies)
     var name: String?
 
     @Argument(help: ArgumentHelp("What topics must be like.", valueName: "thing=what"))

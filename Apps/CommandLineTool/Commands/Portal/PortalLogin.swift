@@ -45,12 +45,13 @@ struct PortalLoginOptions: ParsableArguments {
     /// The email address and password, prompting for those that were not given.
     func credentials(in context: CommandEnvironment) throws -> (email: String, password: String) {
         guard let email = email ?? context.ask("Email") else {
-            throw Failure.usage("nobody can be asked for the email address here", advice: ["Give it: --email ADDRESS"])
+            throw Failure.usage(
+                "there is no terminal to ask for the email address", advice: ["Give it: --email ADDRESS"])
         }
         if let passwordFile { return (email, try context.readSecret(from: passwordFile)) }
         guard let password = try context.askSecret("Password") else {
             throw Failure.usage(
-                "nobody can be asked for a password here", advice: ["Name a file: --password-file FILE"])
+                "there is no terminal to ask for a password", advice: ["Name a file: --password-file FILE"])
         }
         return (email, password)
     }

@@ -29,7 +29,8 @@ struct PortalSession: Sendable {
     /// The address of a portal, from that of any of its pages.
     static func address(_ url: String) throws -> String {
         guard let location = HTTPLocation(url) else {
-            throw Failure.usage("'\(url)' is no address of a portal", advice: ["Write it as browsers do: \(builtIn)"])
+            throw Failure.usage(
+                "'\(url)' is not a valid portal address", advice: ["Write it as browsers do: \(builtIn)"])
         }
         return "\(location.usesTLS ? "https" : "http")://\(location.server)"
     }
@@ -151,7 +152,7 @@ extension Failure {
         // A wrong password is 401, too.
         if answer.status == 401, problem.detail.contains("token") {
             self.init(
-                isKnown ? "the token does not hold at \(url)" : "the portal at \(url) wants to know who asks",
+                isKnown ? "the token is not valid at \(url)" : "the portal at \(url) requires a login",
                 advice: ["Log in: myelin portal login \(url)", "In a pipeline: set MYELIN_TOKEN"])
         } else {
             self.init(problem.detail, advice: problem.validValue.map { ["This would be taken: \($0)"] } ?? [])

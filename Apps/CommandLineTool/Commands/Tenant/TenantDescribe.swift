@@ -78,10 +78,10 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     @Argument(help: "Name of the tenant.", completion: .tenants)
     var name: String
 
-    @Option(help: ArgumentHelp("Gives somebody a role: viewer, developer or admin.", valueName: "email=role"))
+    @Option(help: ArgumentHelp("Gives a member a role: viewer, developer or admin.", valueName: "email=role"))
     var set: [Assignment] = []
 
-    @Option(help: ArgumentHelp("Takes somebody's role away.", valueName: "email"))
+    @Option(help: ArgumentHelp("Takes a member's role away.", valueName: "email"))
     var remove: [String] = []
 
     @OptionGroup var portalOptions: PortalOptions

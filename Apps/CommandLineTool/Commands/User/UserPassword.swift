@@ -25,9 +25,9 @@ struct NewPasswordOptions: ParsableArguments {
         if let passwordFile { return (try context.readSecret(from: passwordFile), false) }
         guard let password = try context.askSecret("New password of \(name)") else {
             throw Failure.usage(
-                "nobody can be asked for a password here", advice: ["Add --generate, or --password-file FILE."])
+                "there is no terminal to ask for a password", advice: ["Add --generate, or --password-file FILE."])
         }
-        guard !password.isEmpty else { throw Failure("an empty password is none; nothing was done") }
+        guard !password.isEmpty else { throw Failure("the password must not be empty; nothing was done") }
         guard try context.askSecret("Again") == password else {
             throw Failure("the two passwords differ; nothing was done")
         }

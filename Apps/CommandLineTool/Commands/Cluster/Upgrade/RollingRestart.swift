@@ -119,7 +119,8 @@ struct RollingRestart {
     ) async throws {
         context.lastWords.prepare {
             progress.finish()
-            context.console.tell("\(node) may be down: nobody waits for it any more", advice: remedies(for: node))
+            context.console.tell(
+                "\(node) may be down: this command no longer waits for it", advice: remedies(for: node))
         }
         defer { context.lastWords.prepare(nil) }
         let task = Task { try await work() }
@@ -145,7 +146,8 @@ struct RollingRestart {
             return try await roster.ask(until: .now + patience) { try await $0.stopBroker(node.id) }
         }
         guard let command = UpgradePlan.command(restartCommand, for: node) else {
-            throw Failure("\(node) is registered with '\(node.host)', which is no host: it is not put into a command")
+            throw Failure(
+                "\(node) is registered with '\(node.host)', which is not a valid host: it is not put into a command")
         }
         let status = try await Shell.run(command)
         guard status == 0 else {
