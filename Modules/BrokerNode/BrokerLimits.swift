@@ -17,7 +17,6 @@ package struct BrokerLimits: Sendable {
     var lazySynchronizeMilliseconds: Int64 = 20
     /// The same limit for topics with `write.caching`, where no request ever waits for the disk.
     var cachedSynchronizeMilliseconds: Int64 = 1_000
-    /// `telemetry.max.bytes`.
     var telemetryByteCountMax = 1 << 20
     /// Bytes of unanswered requests above which a connection is not read (`myelin.connection.request.bytes.max`).
     var connectionRequestByteCountMax = 16 << 20

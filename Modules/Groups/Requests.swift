@@ -109,7 +109,6 @@ public struct SyncRequest: Equatable, Sendable {
     }
 }
 
-/// Heartbeat.
 public struct HeartbeatRequest: Equatable, Sendable {
     public var group: GroupID
     public var generation: GenerationID
@@ -216,7 +215,6 @@ public struct OffsetFetchRequest: Equatable, Sendable {
     }
 }
 
-/// OffsetDelete.
 public struct OffsetDeleteRequest: Equatable, Sendable {
     public var group: GroupID
     public var partitions: [TopicPartition]

@@ -6,8 +6,8 @@ internal import SchemaRegistry
 extension RegistryClient {
     /// Carries out a plan without conflicts.
     ///
-    /// A subject is in the mode `IMPORT` while it is changed; all others serve as usual. It gets its mode back also when
-    /// a step fails or the task is cancelled.
+    /// A subject is in the mode `IMPORT` while it is changed; all others serve as usual. It gets its mode back also
+    /// when a step fails or the task is cancelled.
     /// - Parameter onStep: Called for each of the plan's `stepCount` changes.
     public func perform(_ plan: ImportPlan, onStep: () -> Void = {}) async throws {
         precondition(plan.conflicts.isEmpty, "a plan has \(plan.conflicts.count) conflicts")

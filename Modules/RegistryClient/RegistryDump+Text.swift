@@ -6,10 +6,11 @@ public import SchemaRegistry
 extension RegistryDump {
     private typealias Part = (line: Int, json: JSONValue)
 
-    /// Reads a saved dump, the answer of `GET /schemas`, or the records of `_schemas` as a console consumer prints them.
+    /// Reads a saved dump, the answer of `GET /schemas`, or the records of `_schemas` as a console consumer prints
+    /// them.
     ///
-    /// Records are JSON keys, each followed by its value unless it is a tombstone; separators and other text between them
-    /// do not count. Lines of `myelin topic consume --output json` and `kcat -J` are understood too.
+    /// Records are JSON keys, each followed by its value unless it is a tombstone; separators and other text between
+    /// them do not count. Lines of `myelin topic consume --output json` and `kcat -J` are understood too.
     public init(parsing text: String) throws(SchemaError) {
         let parts = try Self.parts(of: Array(text.utf8))
         guard let first = parts.first?.json else { throw SchemaError("There is no JSON in it.") }

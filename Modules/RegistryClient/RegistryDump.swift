@@ -44,7 +44,8 @@ public struct RegistryDump: Sendable {
 }
 
 extension RegistryClient {
-    /// Reads subject by subject, which every registry can answer. It is no snapshot of a registry that changes meanwhile.
+    /// Reads subject by subject, which every registry can answer. It is no snapshot of a registry that changes
+    /// meanwhile.
     ///
     /// The API cannot list configs and modes, so those of subjects without versions are missing.
     /// - Parameters:

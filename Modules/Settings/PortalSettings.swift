@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Settings of portals.
 let portalSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.portal.port", .int, default: "8080", .between(0, 65535),

@@ -122,7 +122,6 @@ public enum RPCEncryption: String, SettingChoice {
     public var isUsed: Bool { self == .preferred || self == .required }
 }
 
-/// `super.users`.
 public struct SuperUsers: SettingReadable, Hashable {
     public let principals: Set<Principal>
 

@@ -5,8 +5,8 @@ import Primitives
 
 /// Finds where the last records of partitions begin.
 ///
-/// Offsets do not tell: the markers of transactions have some, and compaction leaves gaps. So records are counted, backwards in
-/// ever larger steps.
+/// Offsets do not tell: the markers of transactions have some, and compaction leaves gaps. So records are counted,
+/// backwards in ever larger steps.
 struct LastRecords {
     private static let stepMin: Int64 = 100
 

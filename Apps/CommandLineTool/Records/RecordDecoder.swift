@@ -36,7 +36,8 @@ final class RecordDecoder {
         var header: SharedBytes { SharedBytes(self == .key ? SchemaTag.keyHeader : SchemaTag.valueHeader) }
     }
 
-    /// Binary numbers often look like tags. After so many in a row that name no schema, the registry is no longer asked.
+    /// Binary numbers often look like tags. After so many in a row that name no schema, the registry is no longer
+    /// asked.
     private static let missCountMax = 100
     private static let schemaCountMax = 10_000
 

@@ -86,7 +86,8 @@ package struct RecordFormat: Sendable {
         throw Failure.usage("a backslash of the format is followed by nothing it knows", advice: ["There is: \(help)"])
     }
 
-    /// The bytes of `text` with its escapes resolved; as it stands where a backslash is followed by nothing that is known.
+    /// The bytes of `text` with its escapes resolved; as it stands where a backslash is followed by nothing that is
+    /// known.
     package static func unescaped(_ text: String) -> [UInt8] {
         var bytes: [UInt8] = []
         var rest = Array(text.utf8)[...]
@@ -101,8 +102,8 @@ package struct RecordFormat: Sendable {
         return bytes
     }
 
-    /// - Parameter isSafe: Writes control characters and bytes that are no UTF-8 as `\x1b`, line feed and tab excepted, so
-    ///   that no record can steer the terminal it is shown on. Otherwise keys and values come out as they are.
+    /// - Parameter isSafe: Writes control characters and bytes that are no UTF-8 as `\x1b`, line feed and tab excepted,
+    ///   so that no record can steer the terminal it is shown on. Otherwise keys and values come out as they are.
     package func bytes(of found: FoundRecord, isSafe: Bool) -> [UInt8] {
         let record = found.record
         var result: [UInt8] = []

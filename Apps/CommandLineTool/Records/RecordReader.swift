@@ -16,7 +16,8 @@ struct RecordReader {
     let partition: PartitionIndex?
     /// Lines are bytes, not text: each is a record, as it stands.
     let isRaw: Bool
-    /// A file can be mended and read again, so what is no text ends the command. What a pipe brings is gone: it is stored.
+    /// A file can be mended and read again, so what is no text ends the command. What a pipe brings is gone: it is
+    /// stored.
     let isFile: Bool
     let console: Console
 

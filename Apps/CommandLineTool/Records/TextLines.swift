@@ -18,7 +18,8 @@ package struct TextLine: Equatable, Sendable {
 
 /// Cuts a text into lines that are the same however it was saved.
 ///
-/// It may begin with a byte order mark, which in UTF-16 it must. Lines end with LF or CR LF, or with CR where there is no LF at all.
+/// It may begin with a byte order mark, which in UTF-16 it must. Lines end with LF or CR LF, or with CR where there is
+/// no LF at all.
 package struct TextLines: Sendable {
     private static let byteOrderMark: [UInt8] = [0xef, 0xbb, 0xbf]
 
@@ -50,7 +51,8 @@ package struct TextLines: Sendable {
         }
     }
 
-    /// Without a byte order mark, which files that were joined have in their midst, and without carriage returns at its end.
+    /// Without a byte order mark, which files that were joined have in their midst, and without carriage returns at its
+    /// end.
     private static func trimmed(_ line: [UInt8]) -> [UInt8] {
         let end = line.lastIndex { $0 != 0x0d }.map { $0 + 1 } ?? 0
         guard end < line.count || line.first == Self.byteOrderMark[0] else { return line }

@@ -5,7 +5,6 @@ import MyelinClient
 import Transport
 import WireProtocol
 
-/// A command of the tool.
 protocol ToolCommand {
     func run(in context: CommandEnvironment) async throws
 }

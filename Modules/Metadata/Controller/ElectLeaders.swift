@@ -19,7 +19,6 @@ public enum ElectLeaderRefusal: Error, Hashable, Sendable, Codable {
     case notNeeded
     /// The preferred replica is fenced or not in sync.
     case preferredNotAvailable(NodeID)
-    /// No replica is live.
     case noReplicaLives
 }
 

@@ -79,7 +79,8 @@ extension JSONValue {
 }
 
 extension ConsumerRecord {
-    /// The schema that the key or the value names, in a header or in its first bytes, and the bytes that follow the tag.
+    /// The schema that the key or the value names, in a header or in its first bytes, and the bytes that follow the
+    /// tag.
     fileprivate func tagged(_ part: RecordPart) -> (tag: SchemaTag, payload: [UInt8])? {
         guard let bytes = part == .key ? key : value else { return nil }
         let name = SharedBytes(part == .key ? SchemaTag.keyHeader : SchemaTag.valueHeader)

@@ -94,7 +94,8 @@ extension RegistryCall {
 }
 
 extension SubjectAccess {
-    /// An association redirects the topic's producers and keeps the subject from being deleted, so it takes rights on both.
+    /// An association redirects the topic's producers and keeps the subject from being deleted, so it takes rights on
+    /// both.
     fileprivate func requireRight(to association: Association) throws(RegistryRefusal) {
         try require(.alterConfigs, SubjectName("\(association.topic)-\(association.part)"))
         try require(association.lifecycle == .strong || association.isFrozen ? .delete : .write, association.subject)

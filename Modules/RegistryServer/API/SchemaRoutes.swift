@@ -67,7 +67,8 @@ extension Route {
 extension RegistryCall {
     /// A version that has the id in the path, one of the subject in the query if there is one.
     ///
-    /// An id never changes its schema, so a hit needs no look at the end of the topic, and is served while that is away.
+    /// An id never changes its schema, so a hit needs no look at the end of the topic, and is served while that is
+    /// away.
     fileprivate func versionWithID() async throws -> (SchemaVersion, RegistryImage) {
         if let image = service.log.image, !flag("fetchMaxId"), let version = try? versionWithID(in: image),
             hint(in: image).covers(version.subject)

@@ -5,9 +5,11 @@ struct RuleInput {
     /// What decides the values, beside the record's bytes.
     struct Options: Hashable, Sendable {
         /// Whether values take their richest type, as in the Python client: an Avro timestamp is a timestamp and not a
-        /// long, and an unsigned Protobuf field is a uint. Java clients keep the plain types unless configured otherwise.
+        /// long, and an unsigned Protobuf field is a uint. Java clients keep the plain types unless configured
+        /// otherwise.
         var convertsValues = true
-        /// Fields with one of these tags are unknown, because a client transforms them after it has checked the condition.
+        /// Fields with one of these tags are unknown, because a client transforms them after it has checked the
+        /// condition.
         var hiddenTags: Set<String> = []
     }
 

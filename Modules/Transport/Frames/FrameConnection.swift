@@ -279,7 +279,7 @@ public final class FrameConnection: @unchecked Sendable {
         loop.eventLoop.execute { self.context?.close(promise: nil) }
     }
 
-    /// Closes when the peer has been silent, or has stopped reading, for too long. Called about once a second.
+    /// Closes when the peer has been silent, or has stopped reading, for too long. Called every 250 ms.
     func checkDeadlines(at now: Instant) {
         if closeReason == nil, !isReadingPaused, received.isTooSlow(at: now, limits) { return cut(.tooSlow) }
         let pending = pendingOutputByteCount

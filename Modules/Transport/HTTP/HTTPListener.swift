@@ -34,7 +34,6 @@ public struct HTTPRequest: Hashable, Sendable {
     }
 }
 
-/// An HTTP response.
 public struct HTTPResponse: Hashable, Sendable {
     public var status: Int
     /// Empty where there is no body.

@@ -60,7 +60,8 @@ struct Proposal {
         (self.subject, self.file, self.definition, normalizes) = (subject, file, definition, contract.normalize)
     }
 
-    /// The registry gives the verdict, as it knows all that counts. The reasons are worked out here, for a readable form.
+    /// The registry gives the verdict, as it knows all that counts. The reasons are worked out here, for a readable
+    /// form.
     ///
     /// - Parameters:
     ///   - number: Compares with this version only.
