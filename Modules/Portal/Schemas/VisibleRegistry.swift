@@ -17,7 +17,8 @@ struct VisibleRegistry: Sendable {
     private var client: RegistryClient { environment.registry }
 
     private func requireVisible(_ subject: SubjectName) async throws {
-        guard try await store.read({ try $0.showsSchemas(of: subject.topic(), in: environment.name, to: account) }) else {
+        guard try await store.read({ try $0.showsSchemas(of: subject.topic(), in: environment.name, to: account) })
+        else {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(subject.topic())'")
         }
     }

@@ -26,8 +26,7 @@ struct GroupDescribe: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let groups = try await node.client.describeGroups(ids)
-        try await node.show(groups, GroupDescriptionReport(groups: groups), as: outputOptions.output, in: context)
-        {
+        try await node.show(groups, GroupDescriptionReport(groups: groups), as: outputOptions.output, in: context) {
             .group($0.groupID)
         }
     }
