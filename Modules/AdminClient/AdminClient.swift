@@ -45,7 +45,7 @@ public final class AdminClient: Sendable {
         for part in address.split(separator: ",", omittingEmptySubsequences: false) {
             guard let parsed = NetworkAddress(parsing: String(part)) else {
                 throw RPCError(
-                    .invalidRequest, "\"\(part)\" is no address",
+                    .invalidRequest, "\"\(part)\" is not a valid address",
                     remedy: "Write host:port, for example 127.0.0.1:\(NetworkAddress.rpcPortDefault).")
             }
             addresses.append(parsed)

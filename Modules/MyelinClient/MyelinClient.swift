@@ -47,7 +47,7 @@ public struct MyelinClient: Sendable {
         var addresses: [NetworkAddress] = []
         for part in bootstrap.split(separator: ",") {
             guard let address = NetworkAddress(parsing: String(part)) else {
-                throw ClientError(.invalidArgument, "\"\(part)\" is no address: write host:port")
+                throw ClientError(.invalidArgument, "\"\(part)\" is not a valid address: write host:port")
             }
             addresses.append(address)
         }

@@ -18,7 +18,7 @@ extension TopicID: Codable {
         let container = try decoder.singleValueContainer()
         let text = try container.decode(String.self)
         guard let id = TopicID(text) else {
-            throw DecodingError.dataCorruptedError(in: container, debugDescription: "'\(text)' is no topic id")
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: "'\(text)' is not a valid topic id")
         }
         self = id
     }

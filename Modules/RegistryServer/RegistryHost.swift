@@ -14,7 +14,7 @@ public protocol RegistryHost: Sendable {
     /// The access rules as they are now, and which topics exist; nil: every client may do everything.
     func accessRules() async throws -> (authorizer: Authorizer, hasTopic: @Sendable (String) -> Bool)?
 
-    /// Who sent a request, by its password, token or certificate; nil where the proof is wrong.
+    /// The client of a request, by its password, token or certificate; nil where the proof is wrong.
     func authenticate(_ request: HTTPRequest) async -> ClientIdentity?
 
     /// Writes to the audit. For a change it returns when the record is stored.

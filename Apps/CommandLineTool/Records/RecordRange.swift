@@ -17,7 +17,7 @@ package enum RecordPlace: Equatable, Sendable {
 /// Which records of some partitions are read.
 struct RecordRange {
     let starts: [TopicPartition: Offset]
-    /// Exclusive; empty for who follows.
+    /// Where to stop in each partition, exclusive; empty when the command follows the topic.
     let ends: [TopicPartition: Offset]
 
     /// - Parameters:

@@ -26,7 +26,7 @@ struct Invoices: AsyncParsableCommand {
         let client = try MyelinClient(bootstrap: bootstrap, clientID: name)
         var writing = ProducerSettings()
         writing.transactionalID = name
-        // Who takes its orders over when it is gone for good waits no longer for what it left open.
+        // If this process is gone for good, its successor waits no longer than this for its open transaction.
         writing.transactionMilliseconds = 10_000
         var reading = ConsumerSettings()
         reading.commitMilliseconds = nil

@@ -236,7 +236,7 @@ enum Compression: String, CaseIterable, ExpressibleByArgument {
     }
 }
 
-/// Who must have a record before it counts.
+/// The replicas that must have a record before it is acknowledged.
 enum Acks: String, CaseIterable, ExpressibleByArgument {
     case all
     case leader = "1"
