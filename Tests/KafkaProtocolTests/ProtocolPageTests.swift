@@ -10,10 +10,19 @@ struct ProtocolPageTests {
     func apis() throws {
         let page = URL(filePath: #filePath).deletingLastPathComponent()
             .appending(path: "../../docs/formats/kafka-protocol.md")
-        let lines = try String(contentsOf: page, encoding: .utf8).split(separator: "\n").map(String.init)
-        let listed = lines.filter { $0.hasPrefix("| ") && $0.dropFirst(2).first?.isNumber == true }
-        #expect(listed == APIKey.allCases.sorted { $0.rawValue < $1.rawValue }.map(row))
+        var lines = try String(contentsOf: page, encoding: .utf8).components(separatedBy: "\n")
+        let rows = APIKey.allCases.sorted { $0.rawValue < $1.rawValue }.map(row)
+        // RECORD=1 writes the table anew.
+        if ProcessInfo.processInfo.environment["RECORD"] != nil {
+            let start = try #require(lines.firstIndex(where: isRow))
+            lines.removeAll(where: isRow)
+            lines.insert(contentsOf: rows, at: start)
+            try lines.joined(separator: "\n").write(to: page, atomically: true, encoding: .utf8)
+        }
+        #expect(lines.filter(isRow) == rows)
     }
+
+    private func isRow(_ line: String) -> Bool { line.hasPrefix("| ") && line.dropFirst(2).first?.isNumber == true }
 
     private func row(_ api: APIKey) -> String {
         let claimed = api.advertisedVersions == api.validVersions ? "" : text(api.advertisedVersions)
