@@ -33,6 +33,20 @@ struct Proposal {
         _ path: String, for subject: SubjectName, _ options: SchemaFileOptions, _ contract: ContractOptions,
         at registry: RegistrySession, in context: CommandEnvironment
     ) async throws {
+        let (file, unresolved) = try Self.readFiles(path, options, contract, in: context)
+        var definition = unresolved
+        for reference in options.reference {
+            definition.references.append(try await Self.resolve(reference, in: subject.context, at: registry))
+        }
+        schema = try await Self.parse(definition, of: file, in: subject.context, at: registry)
+        (self.subject, self.file, self.definition, normalizes) = (subject, file, definition, contract.normalize)
+    }
+
+    /// Swift 6.3's optimizer crashes when this stands inside an asynchronous function.
+    @inline(never)
+    private static func readFiles(
+        _ path: String, _ options: SchemaFileOptions, _ contract: ContractOptions, in context: CommandEnvironment
+    ) throws -> (SchemaFile, SchemaDefinition) {
         guard options.include.isEmpty else {
             throw Failure.usage(
                 "a registry takes no files for what a schema imports, so --include does not help",
@@ -40,24 +54,26 @@ struct Proposal {
         }
         let file = try SchemaFile(path, format: options.type?.value, in: context)
         var definition = SchemaDefinition(file.format, file.text)
-        for reference in options.reference {
-            definition.references.append(try await Self.resolve(reference, in: subject.context, at: registry))
-        }
         if let path = contract.metadata {
             let members = ["tags", "properties", "sensitive"]
-            definition.metadata = try Self.read(path, members, in: context, SchemaMetadata.init)
+            definition.metadata = try read(path, members, in: context, SchemaMetadata.init)
         }
         if let path = contract.rules {
             let members = ["domainRules", "migrationRules", "encodingRules", "enableAt"]
-            definition.ruleSet = try Self.read(path, members, in: context, RuleSet.init)
+            definition.ruleSet = try read(path, members, in: context, RuleSet.init)
         }
+        return (file, definition)
+    }
+
+    private static func parse(
+        _ definition: SchemaDefinition, of file: SchemaFile, in context: ContextName, at registry: RegistrySession
+    ) async throws -> ParsedSchema {
         do {
-            schema = try await registry.client.parse(definition, in: subject.context)
+            return try await registry.client.parse(definition, in: context)
         } catch let flaw as SchemaError {
-            let missing = Set(file.format.referenceNames(in: file.text)).subtracting(options.reference.map(\.key))
+            let missing = Set(file.format.referenceNames(in: file.text)).subtracting(definition.references.map(\.name))
             throw file.invalid(flaw, missing: missing.min(), remedy: "SUBJECT:VERSION")
         }
-        (self.subject, self.file, self.definition, normalizes) = (subject, file, definition, contract.normalize)
     }
 
     /// The registry gives the verdict, as it knows all that counts. The reasons are worked out here, for a readable
