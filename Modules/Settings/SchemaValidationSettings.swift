@@ -19,8 +19,9 @@ package let schemaValidationSettings: [SettingDefinition] = [
         meaning: "Context of the schema registry in which subjects and ids are looked up, such as .staging."),
     SettingDefinition(
         "myelin.schema.validation", .string, default: "none", SchemaValidationChoice.allowedValues,
-        meaning: "id: values must name a schema of their subject. payload: their bytes must also match it, as must "
-            + "those of keys that are checked. none: the confluent settings decide."),
+        meaning:
+            "With id, values must name a schema of their subject. With payload, their bytes must also match it, as must "
+            + "those of keys that are checked. With none, the confluent settings decide."),
     SettingDefinition(
         "myelin.schema.rules.enable", .boolean, default: "false",
         meaning: "Whether records must meet the conditions in their schema's rule set. Implies payload validation."),

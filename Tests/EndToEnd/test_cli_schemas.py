@@ -239,7 +239,7 @@ def test_an_import_keeps_all_that_its_source_has(source, own_node, tmp_path, for
         "yaml": lambda: source.myelin("schema", "export", "-o", "yaml").stdout,
         "console": lambda: source.myelin("topic", "consume", "_schemas", "--format", "%k\\t%v\\r\\n").stdout,
         "records": lambda: source.myelin("topic", "consume", "_schemas", "-o", "json").stdout,
-        "list": lambda: requests.get(f"{source.registry}/schemas?deleted=true", timeout=30).text,
+        "list": lambda: requests.get(f"{source.registry}/schemas?deleted=true&subjectPrefix=:*:", timeout=30).text,
     }
     if form != "url":
         path.write_text(texts[form](), encoding="utf-16" if form == "console" else "utf-8")

@@ -173,7 +173,7 @@ def test_a_replica_is_copied_anew_when_the_others_have_compacted_what_is_damaged
     def begins_anew():
         # Who has all records counts as in sync until there is one more.
         test_compaction.produce(cluster.bootstrap, topic, [("end", b"x")])
-        return "copied anew" in cluster.log("broker", 2)
+        return "copying the log again" in cluster.log("broker", 2)
     cluster.until("the others have compacted", lambda: has_compacted(1) and has_compacted(3))
     flip(segments(cluster, topic, 2)[0], 200_000)
     cluster.until("it begins anew", begins_anew)

@@ -2,6 +2,7 @@
 """Policies of topics hold for every client and on every way to make or change a topic."""
 
 import json
+import re
 
 import pytest
 from confluent_kafka import KafkaError, KafkaException
@@ -146,6 +147,8 @@ def test_a_released_node_takes_policies_when_its_upgrade_is_finalized(own_node, 
     node.myelin("policy", "set", "sizes", "partitions=..2")
     node.restart(kill=True)
     assert "partitions=..2" in node.myelin("policy", "list").stdout
+    # The first rollback goes down to the level that policies need, and the second one cannot go further.
+    assert re.search(r"myelin\.metadata +5 ", node.myelin("cluster", "upgrade", "--rollback", "--yes").stdout)
     kept = node.myelin("cluster", "upgrade", "--rollback", "--yes", check=False)
     assert "myelin.metadata" in kept.stderr
 

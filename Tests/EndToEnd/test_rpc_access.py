@@ -87,7 +87,7 @@ def test_nobody_else_is_let_in(secure_node, certificates, tmp_path):
     trusting = {"MYELIN_CA": certificates.path("ca")}
     assert "the login failed" in refusal(secure_node, as_user(certificates, "ann", "guess"), "topic", "list")
     assert "the login failed" in refusal(secure_node, as_user(certificates, "nobody", "secret"), "topic", "list")
-    assert "say who it is" in refusal(secure_node, trusting, "topic", "list")
+    assert "serves only authenticated callers" in refusal(secure_node, trusting, "topic", "list")
     refusal(secure_node, {}, "topic", "list")
     strangers = Certificates(tmp_path)
     refusal(secure_node, trusting | {"MYELIN_CERTIFICATE": strangers.path("admin")}, "topic", "list")

@@ -49,7 +49,7 @@ private enum Caller: String, CaseIterable {
 }
 
 /// Methods that tell a client only what it may see.
-private let everybody: Set = ["ConfigList", "GroupList", "TransactionList"]
+private let everybody: Set = ["ConfigList", "GroupList", "Registry", "TransactionList"]
 
 /// Methods that need something of the topics, groups and transactional ids that a request names. All others are about the cluster.
 private let aboutResources: Set = [

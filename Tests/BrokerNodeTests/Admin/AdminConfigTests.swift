@@ -102,7 +102,7 @@ struct AdminConfigTests {
                     }
                 ])
             }
-            #expect(unsaid?.remedy == "Say set, delete, append or subtract.")
+            #expect(unsaid?.remedy == "Use set, delete, append or subtract.")
         }
     }
 }
