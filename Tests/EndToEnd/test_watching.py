@@ -146,10 +146,13 @@ def test_a_dead_broker_is_seen(cluster, prometheus, topic):
     def shown():
         return [prometheus.value(panels[title]) for title in first_row]
     cluster.until("all is well", lambda: shown() == [0, 0, 0, 1, 0], 60)
+    # Other tests may have left topics of one replica in the shared cluster.
+    alone = sum(list(one.replicas) == [3] for name in cluster.metadata().topics for one in cluster.partitions(name).values())
+    assert alone >= 1
     cluster.kill("broker", 3)
     # The only replica of a partition was there; __consumer_offsets may have been made meanwhile, with more.
     cluster.until(
-        "the first row tells of it", lambda: (one := shown())[0] == 1 and one[1] >= 3 and one[2] >= 3 and one[3:] == [1, 1], 60)
+        "the first row tells of it", lambda: (one := shown())[0] == alone and one[1] >= 3 and one[2] >= 3 and one[3:] == [1, 1], 60)
     expected = {
         "MyelinNodeDown", "MyelinBrokerFenced", "MyelinPartitionsOffline", "MyelinPartitionsBelowMinISR",
         "MyelinPartitionsUnderReplicated"}
