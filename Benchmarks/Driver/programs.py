@@ -16,6 +16,7 @@ from pathlib import Path
 BENCHMARKS = Path(__file__).resolve().parents[1]
 SOURCES = BENCHMARKS / "Baselines"
 BUILD = BENCHMARKS / ".build"
+SETTLE_SECONDS: float = 1
 START_SECONDS_MAX = 60
 LOAD_SECONDS_MAX = 600
 # Two requests of one record: the load measures from the first answer to the next.
@@ -180,6 +181,12 @@ class Node(Server):
                    "--rpc-port", str(free_port()), "--admin-port", str(free_port()),
                    "--registry-port", str(self.registry_port)]
         return command + [word for setting in self.settings for word in ("--set", setting)]
+
+    def __enter__(self):
+        super().__enter__()
+        # The portal starts after the Kafka port, and its work must not count as that of the load.
+        time.sleep(SETTLE_SECONDS)
+        return self
 
     def create_topic(self):
         caching = {} if self.synchronizes else {"config": "write.caching=true"}
