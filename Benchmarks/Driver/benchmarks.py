@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """What is measured. A case measures one server once; the driver repeats it, node and bare broker by turns."""
 
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -9,7 +8,6 @@ from Driver import orders
 from Driver.programs import Server
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
-SETTLE_SECONDS = 1.0
 
 
 @dataclass(frozen=True)
@@ -124,7 +122,6 @@ def start(partitions):
 def memory(partitions):
     def measure(make_server):
         with make_server(partitions=partitions) as server:
-            time.sleep(SETTLE_SECONDS)
             return {"resident": server.resident_bytes() / MIB}
 
     return Case(f"memory/{partitions} partitions", {"resident": "MiB"}, measure, is_quick=True)

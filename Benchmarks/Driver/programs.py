@@ -16,7 +16,7 @@ from pathlib import Path
 BENCHMARKS = Path(__file__).resolve().parents[1]
 SOURCES = BENCHMARKS / "Baselines"
 BUILD = BENCHMARKS / ".build"
-SETTLE_SECONDS: float = 1
+SETTLE_SECONDS = 1
 START_SECONDS_MAX = 60
 LOAD_SECONDS_MAX = 600
 # Two requests of one record: the load measures from the first answer to the next.
