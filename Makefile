@@ -38,7 +38,7 @@ oracles: ## Generated schemas and values, judged by other libraries and by ours 
 	@infra/ci/install-dependencies test
 	@.build/python/bin/python Tests/Torture/schemas/run $(ARGS)
 
-bench: ## Figures beside a bare C baseline of the same run
+bench: ## Figures beside a bare C baseline of the same run, and beside Kafka if KAFKA_HOME is set
 	@infra/ci/install-dependencies bench
 	@Benchmarks/run $(ARGS)
 

@@ -1,13 +1,16 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What is measured. A case measures one server once; the driver repeats it, node and bare broker by turns."""
+"""What is measured. A case measures one server once; the driver repeats it, the node and its rivals by turns."""
 
 from collections.abc import Callable
+from contextlib import AbstractContextManager
 from dataclasses import dataclass
 
-from Driver import orders
-from Driver.programs import Server
+from Driver import clients, orders
+from Driver.programs import Target
 
 KIB, MIB, GIB = 1 << 10, 1 << 20, 1 << 30
+
+MakeServer = Callable[..., AbstractContextManager[Target]]
 
 
 @dataclass(frozen=True)
@@ -16,8 +19,18 @@ class Case:
 
     name: str
     units: dict[str, str]
-    measure: Callable[[Callable[..., Server]], dict[str, float]]
+    measure: Callable[[MakeServer], dict[str, float]]
     is_quick: bool = False
+    # The servers besides Myelin for which the case makes sense.
+    rivals: tuple[str, ...] = ("bare",)
+    # Each broker holds a replica of every partition.
+    brokers: int = 1
+    # Figures that get a second row, for the run in which they were highest.
+    worst: tuple[str, ...] = ()
+    needs_kafka: bool = False
+
+
+BOTH_RIVALS = ("bare", "kafka")
 
 
 def size(count):
@@ -64,7 +77,7 @@ def ingest(value, batch, connections, acks):
                 acks=-1 if acks == "all" else 1, bytes=total, warmup=warmup))
 
     name = f"ingest/{size(value)}/{size(batch)}/x{connections}/acks={acks}"
-    return Case(name, COST_UNITS, measure, is_quick=(value, connections, acks) == (KIB, 1, "1"))
+    return Case(name, COST_UNITS, measure, is_quick=(value, connections, acks) == (KIB, 1, "1"), rivals=BOTH_RIVALS)
 
 
 def ingest_cases():
@@ -85,7 +98,7 @@ def fetch(connections):
             server.load("produce", depth=8, bytes=stored, **records)
             return cost(server.load("fetch", connections=connections, bytes=read, warmup=read // 16, **records))
 
-    return Case(f"fetch/catch-up/x{connections}", COST_UNITS, measure, is_quick=connections == 1)
+    return Case(f"fetch/catch-up/x{connections}", COST_UNITS, measure, is_quick=connections == 1, rivals=BOTH_RIVALS)
 
 
 # MARK: Latency
@@ -105,7 +118,7 @@ def latency(name, follow, synchronizes):
             }
 
     kind = "fsync" if synchronizes else "write.caching"
-    return Case(f"{name}/1000 per s/{kind}", LATENCY_UNITS, measure, is_quick=name == "produce")
+    return Case(f"{name}/1000 per s/{kind}", LATENCY_UNITS, measure, is_quick=name == "produce", rivals=BOTH_RIVALS)
 
 
 # MARK: Start and memory
@@ -213,6 +226,38 @@ def validation_cases():
     ]
 
 
+# MARK: Real clients
+
+def client_throughput(name: str, produce: Callable[[Target], dict[str, float]], brokers: int) -> Case:
+    def measure(make_server: MakeServer) -> dict[str, float]:
+        with make_server(partitions=clients.PARTITIONS) as target:
+            return cost(produce(target))
+
+    return Case(
+        f"clients/{name}/rf{brokers}", COST_UNITS, measure, rivals=("kafka",), brokers=brokers,
+        needs_kafka=produce is clients.java_producer)
+
+
+def client_tail(brokers: int) -> Case:
+    def measure(make_server: MakeServer) -> dict[str, float]:
+        with make_server(partitions=clients.PARTITIONS) as target:
+            report = clients.librdkafka_tail(target, rate=1000)
+            cpu = report["processorSeconds"] * 1e6 / report["records"]
+            return {"cpu": cpu, "p50": report["p50"], "p99": report["p99"]}
+
+    units = {"cpu": "CPU µs/record", "p50": "µs", "p99": "µs"}
+    return Case(f"clients/tail/rf{brokers}", units, measure, rivals=("kafka",), brokers=brokers, worst=("p99",))
+
+
+def client_cases() -> list[Case]:
+    """Those with one broker come first: Kafka starts anew when the number of brokers changes."""
+    return [
+        client_throughput("java", clients.java_producer, 1),
+        client_throughput("librdkafka", clients.librdkafka_producer, 1), client_tail(1),
+        client_throughput("librdkafka", clients.librdkafka_producer, 3), client_tail(3),
+    ]
+
+
 def all_cases():
     return [
         *ingest_cases(),
@@ -225,6 +270,7 @@ def all_cases():
         *validation_cases(),
         *(allocations(value, batch, depth)
           for value, batch, deep in ((KIB, KIB, 64), (KIB, 64 * KIB, 8), (100, 64 * KIB, 8)) for depth in (1, deep)),
+        *client_cases(),
     ]
 
 

@@ -1,11 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the figures were measured on."""
+"""What the figures were measured on, and how that machine is prepared for a run."""
 
+import mmap
 import os
 import platform
 import subprocess
+from contextlib import suppress
 from datetime import UTC, datetime
 from pathlib import Path
+
+PREPARED_BYTES_MAX = 6 << 30
 
 
 def load_average():
@@ -33,6 +37,27 @@ def processor():
 
 def memory_gibibytes():
     return round(os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / (1 << 30))
+
+
+def available_bytes() -> int:
+    """Memory that this process can take without harm, within the limit of its container if there is one."""
+    fields = dict(line.split()[:2] for line in Path("/proc/meminfo").read_text().splitlines())
+    available = int(fields["MemAvailable:"]) << 10
+    limit = Path("/sys/fs/cgroup/memory.max")
+    text = limit.read_text().strip() if limit.exists() else "max"
+    return available if text == "max" else min(available, int(text))
+
+
+def prepare() -> None:
+    """Writes dirty pages back, then touches and frees memory. The host of a virtual machine supplies a page when it is
+    first touched, and that time would count as the server's in some runs and not in others."""
+    os.sync()
+    pages = min(PREPARED_BYTES_MAX, available_bytes() // 2) // mmap.PAGESIZE
+    with mmap.mmap(-1, pages * mmap.PAGESIZE, flags=mmap.MAP_PRIVATE) as memory:
+        # Huge pages only make this faster, and not every kernel has them.
+        with suppress(OSError):
+            memory.madvise(mmap.MADV_HUGEPAGE)
+        memory[::mmap.PAGESIZE] = bytes(pages)
 
 
 def commit(root):

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The programs that a benchmark runs: the node, the bare broker beside it, and the load on either."""
+"""The programs that a benchmark runs: the node or a cluster, the bare broker beside it, and the load on them."""
 
+import ctypes
 import json
 import os
 import resource
@@ -11,10 +12,13 @@ import struct
 import subprocess
 import time
 import urllib.request
+from collections.abc import Sequence
 from pathlib import Path
+from typing import Any, Self
+
+from cluster import Cluster
 
 BENCHMARKS = Path(__file__).resolve().parents[1]
-SOURCES = BENCHMARKS / "Baselines"
 BUILD = BENCHMARKS / ".build"
 SETTLE_SECONDS = 1
 START_SECONDS_MAX = 60
@@ -22,10 +26,12 @@ LOAD_SECONDS_MAX = 600
 # Two requests of one record: the load measures from the first answer to the next.
 LAST_PARTITION = {"value": 100, "batch": 100, "bytes": 200}
 
-TARGETS = {
-    "bare-broker": (["broker.c"], ["-lisal"]),
-    "load": (["load.c"], ["-lisal"]),
-    "malloc_count.so": (["malloc_count.c"], ["-shared", "-fPIC"]),
+PROGRAMS = {
+    "bare-broker": ("Baselines/broker.c", ["-lisal"]),
+    "load": ("Baselines/load.c", ["-lisal"]),
+    "malloc_count.so": ("Baselines/malloc_count.c", ["-shared", "-fPIC"]),
+    "producer": ("cluster/producer.c", ["-lrdkafka"]),
+    "tail": ("Clients/tail.c", ["-lrdkafka", "-pthread"]),
 }
 
 
@@ -41,9 +47,9 @@ def raise_descriptor_limit():
 
 def compile_all():
     BUILD.mkdir(exist_ok=True)
-    for target, (sources, flags) in TARGETS.items():
-        command = ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", str(BUILD / target)]
-        subprocess.run(command + [str(SOURCES / source) for source in sources] + flags, check=True)
+    for program, (source, flags) in PROGRAMS.items():
+        command = ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", str(BUILD / program)]
+        subprocess.run([*command, str(BENCHMARKS / source), *flags], check=True)
 
 
 def free_port():
@@ -63,15 +69,65 @@ def api_versions_answered(port):
         return False
 
 
-class Server:
-    """A broker process on an empty folder of its own, or on one that an earlier process left."""
+def processor_seconds(pid: int) -> float:
+    """Of all threads of a process so far. Its clock counts nanoseconds, where /proc counts hundredths of a second."""
+    clock = ctypes.c_int()
+    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        raise BenchmarkFailed(f"process {pid}, whose time is measured, is gone")
+    return time.clock_gettime(clock.value)
+
+
+class Target:
+    """What one run puts its load on: a topic, and the brokers that serve it. It exists within a `with` statement."""
 
     name = ""
+    topic = "bench"
+    counts: Path | None = None
+    bootstrap: str
+    port: int
+    pids: list[int]
+
+    def __enter__(self) -> Self:
+        raise NotImplementedError
+
+    def __exit__(self, failure: object, *_: object) -> None:
+        raise NotImplementedError
+
+    def output(self) -> str:
+        """The end of the brokers' logs."""
+        raise NotImplementedError
+
+    def processor_seconds(self) -> float:
+        return sum(map(processor_seconds, self.pids))
+
+    def run_client(self, words: Sequence[object]) -> str:
+        """Runs a program to its end; returns what it printed."""
+        command = [str(word) for word in words]
+        done = subprocess.run(command, capture_output=True, text=True, timeout=LOAD_SECONDS_MAX, check=False)
+        if done.returncode != 0:
+            said = (done.stderr.strip() or done.stdout)[-2000:]
+            raise BenchmarkFailed(f"{' '.join(command)}\nagainst {self.name}: {said}\n{self.output()}")
+        return done.stdout
+
+    def load(self, mode: str, **options: object) -> dict[str, Any]:
+        """Runs the load of prebuilt frames, which knows one broker only; returns its report."""
+        options = {"topic": self.topic, "port": self.port} | options
+        if mode != "create":
+            (options["pid"],) = self.pids
+            if self.counts:
+                options |= {"counts": self.counts}
+        output = self.run_client([BUILD / "load", mode, *(f"{name}={value}" for name, value in options.items())])
+        return json.loads(output) if output else {}
+
+
+class Server(Target):
+    """A broker process on an empty folder of its own, or on one that an earlier process left."""
 
     def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
         self.port, self.registry_port, self.portal_port = free_port(), free_port(), free_port()
+        self.bootstrap = f"127.0.0.1:{self.port}"
         self.process = None
 
     def command(self):
@@ -85,8 +141,13 @@ class Server:
 
     def __enter__(self):
         self.folder.mkdir(parents=True, exist_ok=True)
-        self.start()
-        self.create_topic()
+        try:
+            self.start()
+            self.create_topic()
+        except BaseException:
+            if self.process:
+                self.kill()
+            raise
         return self
 
     def __exit__(self, *_):
@@ -103,6 +164,7 @@ class Server:
         self.process = subprocess.Popen(
             self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
         log.close()
+        self.pids = [self.process.pid]
         while not api_versions_answered(self.port):
             if self.process.poll() is not None or time.monotonic() - started > START_SECONDS_MAX:
                 raise BenchmarkFailed(f"{self.name} did not start:\n{self.output()}")
@@ -147,20 +209,6 @@ class Server:
     def descriptor_count(self):
         return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
-    def load(self, mode, **options):
-        """Runs the load against this server; returns its report."""
-        options |= {"port": self.port}
-        if mode != "create":
-            options |= {"pid": self.process.pid}
-            if self.counts:
-                options |= {"counts": self.counts}
-        command = [str(BUILD / "load"), mode] + [f"{name}={value}" for name, value in options.items()]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=LOAD_SECONDS_MAX, check=False)
-        if done.returncode != 0:
-            raise BenchmarkFailed(
-                f"{' '.join(command)}\nagainst {self.name}: {done.stderr.strip()}\n{self.output()}")
-        return json.loads(done.stdout) if done.stdout else {}
-
 
 class Bare(Server):
     name = "bare"
@@ -173,8 +221,8 @@ class Bare(Server):
 
 class Node(Server):
     name = "node"
-    executable = None
-    settings = ()
+    executable: Path
+    settings: Sequence[str] = ()
     is_metered = False
 
     def command(self):
@@ -216,3 +264,37 @@ class Node(Server):
                 if time.monotonic() > deadline:
                     raise BenchmarkFailed(f"POST /{path} failed: {error}\n{self.output()}") from error
                 time.sleep(0.05)
+
+
+class Before(Node):
+    """Another build of the node, with the same settings."""
+
+    name = "before"
+
+
+class NodeCluster(Target):
+    """New brokers and three controllers, from the executables beside that of `build`. Only the brokers' time counts."""
+
+    def __init__(self, build: type[Node], brokers: int, partitions: int) -> None:
+        self.name, self.brokers, self.partitions = build.name, brokers, partitions
+        settings = dict(setting.split("=", 1) for setting in build.settings)
+        self.cluster = Cluster(brokers=brokers, settings=settings, binaries=build.executable.parent)
+
+    def __enter__(self) -> Self:
+        try:
+            self.cluster.start()
+            self.cluster.create(self.topic, self.partitions, self.brokers)
+            self.bootstrap = self.cluster.bootstrap
+            self.pids = [broker["pid"] for broker in self.cluster.nodes("broker")]
+        except BaseException as failure:
+            self.cluster.close()
+            if isinstance(failure, AssertionError):
+                raise BenchmarkFailed(f"{self.name}: {failure}") from failure
+            raise
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.cluster.close()
+
+    def output(self) -> str:
+        return "\n".join(self.cluster.log("broker", broker["id"])[-2000:] for broker in self.cluster.nodes("broker"))

@@ -6,43 +6,52 @@ import statistics
 from dataclasses import dataclass, field
 from pathlib import Path
 
+# The servers that the node is compared with, and the headings of their columns.
+RIVALS = {"before": "before", "bare": "bare C", "kafka": "Kafka"}
+# For all other units less is better.
+RATE_UNITS = {"MiB/s"}
+
 
 @dataclass
 class Figure:
+    """`runs` holds the values of each server that was measured. A figure that `is_worst` shows the highest of them."""
+
     name: str
     unit: str
-    node: list[float] = field(default_factory=list)
-    bare: list[float] = field(default_factory=list)
+    runs: dict[str, list[float]] = field(default_factory=dict)
+    is_worst: bool = False
 
-    @property
-    def node_median(self):
-        return statistics.median(self.node)
+    def value(self, server: str, least: bool = False) -> float | None:
+        """The median of the runs, or the least of them; for a rate, that of the run which took the least time."""
+        if server not in self.runs:
+            return None
+        if self.is_worst or (least and self.unit in RATE_UNITS):
+            return max(self.runs[server])
+        return min(self.runs[server]) if least else statistics.median(self.runs[server])
 
-    @property
-    def bare_median(self):
-        return statistics.median(self.bare)
+    def ratio(self, rival: str, least: bool = False) -> float | None:
+        """Node ÷ rival; None where the rival was not measured or needs nothing at all."""
+        ours, theirs = self.value("node", least), self.value(rival, least)
+        return ours / theirs if ours is not None and theirs else None
 
-    @property
-    def ratio(self):
-        """Node ÷ bare, of the medians; None where the bare broker needs nothing at all."""
-        return self.node_median / self.bare_median if self.bare_median > 0 else None
-
-    def as_json(self):
-        return {
-            "name": self.name, "unit": self.unit, "node": self.node_median, "bare": self.bare_median,
-            "ratio": self.ratio, "nodeRuns": self.node, "bareRuns": self.bare,
-        }
+    def as_json(self) -> dict[str, object]:
+        found: dict[str, object] = {"name": self.name, "unit": self.unit}
+        for server, runs in self.runs.items():
+            found |= {server: self.value(server), f"{server}Runs": runs}
+            if server in RIVALS:
+                found["ratio" if server == "bare" else f"{server}Ratio"] = self.ratio(server)
+        return found
 
 
 @dataclass(frozen=True)
 class Threshold:
-    """The most that a figure may be: a ratio to the bare broker, or a plain count. Never a time."""
+    """The most that the median of a figure may be: a ratio to the bare broker, or a plain count. Never a time."""
 
     kind: str
     maximum: float
 
     def value(self, figure):
-        return figure.ratio if self.kind == "ratioMax" else figure.node_median
+        return figure.ratio("bare") if self.kind == "ratioMax" else figure.value("node")
 
     def is_exceeded(self, figure):
         value = self.value(figure)
@@ -71,24 +80,24 @@ def number(value):
     return f"{value:.1f}" if value >= 10 else f"{value:.2f}"
 
 
-def row(figure, threshold):
+def row(figure: Figure, threshold: Threshold | None, rivals: list[str], least: bool) -> list[str]:
     limit, verdict = "", ""
     if threshold:
         limit = ("× " if threshold.kind == "ratioMax" else "") + f"{threshold.maximum:g}"
         verdict = "EXCEEDED" if threshold.is_exceeded(figure) else ""
-    return [figure.name, number(figure.node_median), number(figure.bare_median), figure.unit, number(figure.ratio),
-            limit, verdict]
+    compared = [number(value) for rival in rivals for value in (figure.value(rival, least), figure.ratio(rival, least))]
+    return [figure.name, figure.unit, number(figure.value("node", least)), *compared, limit, verdict]
 
 
-HEADINGS = ["figure", "node", "bare C", "unit", "ratio", "at most", ""]
-ALIGNED_RIGHT = {1, 2, 4, 5}
-
-
-def table(figures, thresholds):
-    rows = [HEADINGS] + [row(figure, thresholds.get(figure.name)) for figure in figures]
-    widths = [max(len(cells[column]) for cells in rows) for column in range(len(HEADINGS))]
+def table(figures: list[Figure], thresholds: dict[str, Threshold], least: bool) -> str:
+    """Each rival that was measured has two columns: its figure, and the node's divided by it."""
+    rivals = [rival for rival in RIVALS if any(rival in figure.runs for figure in figures)]
+    compared = [heading for rival in rivals for heading in (RIVALS[rival], "ratio")]
+    rows = [["figure", "unit", "node", *compared, "at most", ""]]
+    rows += [row(figure, thresholds.get(figure.name), rivals, least) for figure in figures]
+    widths = [max(map(len, column)) for column in zip(*rows)]
     return "\n".join(
         "  ".join(
-            cell.rjust(width) if column in ALIGNED_RIGHT else cell.ljust(width)
+            cell.ljust(width) if column < 2 else cell.rjust(width)
             for column, (cell, width) in enumerate(zip(cells, widths))).rstrip()
         for cells in rows)
