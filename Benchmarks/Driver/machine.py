@@ -7,8 +7,12 @@ import platform
 import subprocess
 from contextlib import suppress
 from datetime import UTC, datetime
+from functools import cache
 from pathlib import Path
 
+MIB = 1 << 20
+# Since Linux 5.14; Python has no name for it yet.
+MADV_POPULATE_WRITE = 23
 PREPARED_BYTES_MAX = 6 << 30
 
 
@@ -48,16 +52,27 @@ def available_bytes() -> int:
     return available if text == "max" else min(available, int(text))
 
 
+@cache
+def prepared_memory() -> mmap.mmap:
+    memory = mmap.mmap(-1, min(PREPARED_BYTES_MAX, available_bytes() // 2) // MIB * MIB, flags=mmap.MAP_PRIVATE)
+    # A huge page could not be freed in part. Not every kernel has them.
+    with suppress(OSError):
+        memory.madvise(mmap.MADV_NOHUGEPAGE)
+    return memory
+
+
 def prepare() -> None:
     """Writes dirty pages back, then touches and frees memory. The host of a virtual machine supplies a page when it is
-    first touched, and that time would count as the server's in some runs and not in others."""
+    first touched, and that time would count as the server's in some runs and not in others.
+
+    One page of each MiB is never freed. Linux hands larger free blocks back to the host after two seconds, and the disk
+    stands still meanwhile: for 300 ms where this was measured.
+    """
     os.sync()
-    pages = min(PREPARED_BYTES_MAX, available_bytes() // 2) // mmap.PAGESIZE
-    with mmap.mmap(-1, pages * mmap.PAGESIZE, flags=mmap.MAP_PRIVATE) as memory:
-        # Huge pages only make this faster, and not every kernel has them.
-        with suppress(OSError):
-            memory.madvise(mmap.MADV_HUGEPAGE)
-        memory[::mmap.PAGESIZE] = bytes(pages)
+    memory = prepared_memory()
+    memory.madvise(MADV_POPULATE_WRITE)
+    for start in range(0, len(memory), MIB):
+        memory.madvise(mmap.MADV_DONTNEED, start + mmap.PAGESIZE, MIB - mmap.PAGESIZE)
 
 
 def commit(root):

@@ -68,7 +68,6 @@ class Turns:
 
     @contextmanager
     def ready_target(self, server: str, brokers: int, **options: Any) -> Iterator[Target]:
-        """Prepares the machine last, because its host may take free memory back within seconds."""
         with self.target(server, brokers, **options) as target:
             if self.prepares:
                 machine.prepare()
