@@ -71,7 +71,7 @@ public struct WriteFact: Hashable, Sendable {
         case first
         /// The same, and the last of this leader. The broker did not crash, so its reads are all reported too.
         case last
-        /// Counted afterwards from the log, which does not say who the producers were.
+        /// Counted afterwards from the log, which does not name the producers.
         case recounted
         /// Deleted by retention before it could be counted again. It counts as one record per offset, and no bytes.
         case expired

@@ -34,7 +34,7 @@ struct TopicLineage: Sendable {
     var consumers: [SeenLink] { links.filter { $0.link.distance == 1 } }
 }
 
-/// Who breaks if a topic goes.
+/// The applications and topics that break if a topic is deleted.
 struct TopicImpact: Sendable {
     let producers: [SeenLink]
     /// Direct and indirect ones, each with the edge by which the topic's data first reaches it. Nearest first.

@@ -31,7 +31,7 @@ package struct DayChart: Sendable {
     /// A small value must still differ from none.
     private static let barHeightMin = 1.0
 
-    /// What the chart shows, for those who cannot see it.
+    /// What the chart shows, for screen readers.
     package let alternative: String
     package private(set) var bars: [Bar] = []
     package let levels: [Tick]

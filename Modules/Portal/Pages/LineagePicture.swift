@@ -39,7 +39,7 @@ package struct LineagePicture: Sendable {
     private static let gap = 10
     private static let pitch = boxHeight + gap
 
-    /// What the picture shows, for those who cannot see it.
+    /// What the picture shows, for screen readers.
     package let alternative: String
     package let drawings: [Drawing]
 
