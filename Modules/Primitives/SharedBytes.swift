@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Glibc
+
 /// Immutable bytes with a reference-counted owner, such as a socket's receive buffer or the result of a file read.
 ///
 /// Slicing copies nothing: a slice keeps the owner alive. The type exposes nothing of the network or disk library, so
@@ -24,7 +26,9 @@
 
     /// Copies `bytes` into memory of its own.
     public init(_ bytes: [UInt8]) {
-        unsafe self.init(count: bytes.count) { target in unsafe target.copyBytes(from: bytes) }
+        unsafe self.init(count: bytes.count) { target in
+            unsafe bytes.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+        }
     }
 
     public init(_ text: String) { self.init(Array(text.utf8)) }
@@ -83,7 +87,8 @@
 extension SharedBytes: Equatable, Hashable {
     public static func == (left: SharedBytes, right: SharedBytes) -> Bool {
         guard left.count == right.count else { return false }
-        return unsafe left.withUnsafeBytes { one in unsafe right.withUnsafeBytes { unsafe one.elementsEqual($0) } }
+        guard let one = unsafe left.base, let other = unsafe right.base else { return true }
+        return withExtendedLifetime((left.owner, right.owner)) { unsafe memcmp(one, other, left.count) == 0 }
     }
 
     public func hash(into hasher: inout Hasher) { unsafe withUnsafeBytes { unsafe hasher.combine(bytes: $0) } }

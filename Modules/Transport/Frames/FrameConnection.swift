@@ -97,7 +97,7 @@ public final class FrameConnection: @unchecked Sendable {
     /// connection is closed.
     public func write(_ bytes: [UInt8]) {
         guard prepareOutput() else { return }
-        output.writeBytes(bytes)
+        unsafe bytes.withUnsafeBytes { bytes in _ = unsafe output.writeBytes(bytes) }
         outputGrew()
     }
 
@@ -313,13 +313,14 @@ extension FrameConnection {
     func deliver(_ frame: SharedBytes) -> Bool {
         guard closeReason == nil, let handler else { return false }
         loop.counters.frameCount &+= 1
+        loop.roundByteCount += frame.count
         handler.received(frame)
         return closeReason == nil
     }
 
     func deliveredAll() {
         if closeReason == nil { handler?.receivedAll() }
-        loop.roundHasWork()
+        loop.readEnded()
     }
 
     func writabilityChanged() {

@@ -4,7 +4,7 @@ import Glibc
 internal import NIOCore
 internal import Primitives
 
-/// How a channel's bytes travel. Only a plaintext channel can be bypassed by writing to its socket directly.
+/// How a channel's bytes travel. Only a plaintext channel can be bypassed by using its socket directly.
 enum ByteCarrier {
     case plaintext(DirectSocket?)
     /// - Parameter certificate: The peer's certificate, if it presented one.
@@ -20,7 +20,7 @@ enum ByteCarrier {
     }
 }
 
-/// A channel's socket, for writes that bypass the channel.
+/// A channel's socket, for reads and writes that bypass the channel.
 struct DirectSocket {
     /// The kernel's IOV_MAX: with more pieces than this a call is refused.
     private static let pieceCountMax = 1024
@@ -36,6 +36,14 @@ struct DirectSocket {
         }
         guard let handle = handle ?? nil else { return nil }
         self.handle = handle
+    }
+
+    /// Reads what has arrived into `memory`, without blocking. The channel must be active and must have delivered all
+    /// that it has read.
+    ///
+    /// - Returns: The number of bytes read. A closed or failed socket gives 0, and the channel then detects that.
+    func receive(into memory: UnsafeMutableRawBufferPointer) -> Int {
+        unsafe max(0, recv(handle, memory.baseAddress, memory.count, Int32(MSG_DONTWAIT)))
     }
 
     /// Sends as much of `pieces` as the socket takes without blocking, and without copying them first.

@@ -90,19 +90,33 @@ final class RPCLink: ChannelInboundHandler, @unchecked Sendable {
         guard self.context == nil, owner != nil else { return context.close(promise: nil) }
         self.context = context
         carrier = ByteCarrier(of: context)
+        if case .plaintext(_?) = carrier {
+            // Failing that, only more of a large frame is copied.
+            try? context.channel.syncOptions?.setOption(.recvAllocator, value: .rpcOfFrameStarts)
+        }
         settle()
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         let buffer = unwrapInboundIn(data)
-        connection.receive(buffer.sharedBytes, at: loop.now)
+        let (now, begunByteCount) = (loop.now, connection.begunByteCount)
+        var byteCount = buffer.readableBytes
+        connection.receive(buffer.sharedBytes, at: now)
+        if case .plaintext(let socket?) = carrier {
+            unsafe connection.receiveRest(at: now) { memory in
+                let count = unsafe socket.receive(into: memory)
+                byteCount += count
+                return count
+            }
+        }
+        loop.roundByteCount += begunByteCount + byteCount - connection.begunByteCount
         dispatchEvents()
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
         flush()
         armTimer()
-        loop.roundHasWork()
+        loop.readEnded()
     }
 
     func channelInactive(context: ChannelHandlerContext) {

@@ -121,6 +121,11 @@ extension RecvByteBufferAllocator where Self == AdaptiveRecvByteBufferAllocator 
     static var rpc: AdaptiveRecvByteBufferAllocator {
         AdaptiveRecvByteBufferAllocator(minimum: 2 << 10, initial: 8 << 10, maximum: 256 << 10)
     }
+
+    /// For a socket whose large frames are read past the channel. What the channel reads of them is copied.
+    static var rpcOfFrameStarts: AdaptiveRecvByteBufferAllocator {
+        AdaptiveRecvByteBufferAllocator(minimum: 2 << 10, initial: 8 << 10, maximum: 32 << 10)
+    }
 }
 
 /// The connections of a server, by loop.

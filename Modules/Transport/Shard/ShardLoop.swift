@@ -11,8 +11,8 @@ import Synchronization
 /// The thread of one shard: a pinned event loop, and the only place where the shard's state is touched.
 ///
 /// Work arrives in rounds: frames from a socket, items from the mailbox, a timer, a descriptor that became readable.
-/// When all ready work is done, the round ends: the `onRoundEnd` hooks run (the disk hands over what was submitted),
-/// then every connection that was written to is flushed, with one `writev` each.
+/// When all ready work is done, or enough bytes have arrived, the round ends: the `onRoundEnd` hooks run (the disk
+/// hands over what was submitted), then every connection that was written to is flushed, with one `writev` each.
 public final class ShardLoop: @unchecked Sendable {
     // Proof of @unchecked: `mailbox` is a mutex, the `let`s are immutable; every other stored property is touched
     // on the loop only, which each method that is not documented as callable from anywhere checks.
@@ -29,6 +29,8 @@ public final class ShardLoop: @unchecked Sendable {
     private var drained: [MailboxItem] = []
     private var roundEndHooks: [() -> Void] = []
     private var isRoundEndScheduled = false
+    /// The bytes of the complete frames that this round has received.
+    var roundByteCount = 0
     private var unflushed: [FrameConnection] = []
     /// A spare array that is swapped with `unflushed`, so that a round does not allocate.
     private var flushing: [FrameConnection] = []
@@ -127,6 +129,15 @@ public final class ShardLoop: @unchecked Sendable {
         eventLoop.execute { self.endRound() }
     }
 
+    /// A round ends early once it has received this much, so that the bytes are written while the processor's cache
+    /// still has them.
+    static let roundByteCountMax = 192 << 10
+
+    /// Called when a socket has delivered all frames of one read.
+    func readEnded() {
+        if roundByteCount >= Self.roundByteCountMax { endRound() } else { roundHasWork() }
+    }
+
     func flushAtRoundEnd(_ connection: FrameConnection) {
         unflushed.append(connection)
         roundHasWork()
@@ -134,6 +145,7 @@ public final class ShardLoop: @unchecked Sendable {
 
     private func endRound() {
         counters.roundCount += 1
+        (roundByteCount, isRoundEndScheduled) = (0, true)
         for hook in roundEndHooks { hook() }
         // The flush below sends what the hooks wrote, so their writes need no round of their own.
         isRoundEndScheduled = false

@@ -4,23 +4,56 @@ public import Primitives
 
 /// Cuts frames out of what reads deliver.
 ///
-/// A frame inside one read is sliced; one that came in several reads is joined when its last byte is there, so that no
-/// memory is ever reserved by a length that was only claimed.
+/// A frame inside one read is sliced. One that came in several reads is joined when its last byte is there, unless the
+/// caller reads it into its own buffer with `receiveRest`.
 public struct FrameAssembler: Sendable {
     /// A payload smaller than its read divided by this is copied, so that keeping it does not keep the whole read.
     static let sliceDivisorMax = 8
 
+    /// The frames for which `receiveRest` allocates the announced size. Smaller ones are cheap to join. For larger ones
+    /// a length that was only claimed must not reserve memory.
+    static let bufferedByteCounts = (16 << 10)...(2 << 20)
+
     private var queue = ByteQueue()
+    /// The next frame, if it has its own buffer. The queue is empty until that is full.
+    private var buffer: FrameBuffer?
     /// The header of the next frame, parsed once as soon as it has arrived.
     private var header: FrameHeader?
 
     public init() {}
 
     /// Bytes received and not yet cut.
-    public var byteCount: Int { queue.count }
+    public var byteCount: Int { queue.count + (buffer?.filledCount ?? 0) }
 
     /// Adds what one read delivered.
-    public mutating func append(_ bytes: SharedBytes) { queue.append(bytes) }
+    public mutating func append(_ bytes: SharedBytes) {
+        var rest = bytes
+        fillBuffer { rest = $0.fill(from: bytes) }
+        queue.append(rest)
+    }
+
+    /// Lets the caller read what a large frame still lacks straight into the frame's buffer, which saves joining it.
+    ///
+    /// - Parameter read: Writes to the start of the memory, and returns the number of bytes written. It is not called
+    ///   unless `next` has accepted the header of such a frame.
+    /// - Returns: Whether any bytes were read.
+    mutating func receiveRest(by read: (UnsafeMutableRawBufferPointer) -> Int) -> Bool {
+        if buffer == nil, let size = header?.frameByteCount, Self.bufferedByteCounts.contains(size), queue.count < size
+        {
+            buffer = FrameBuffer(byteCount: size)
+            _ = buffer?.fill(from: queue.take(queue.count))
+        }
+        let before = byteCount
+        fillBuffer { unsafe $0.fill(by: read) }
+        return byteCount > before
+    }
+
+    private mutating func fillBuffer(_ fill: (FrameBuffer) -> Void) {
+        guard var filling = buffer.take() else { return }
+        precondition(isKnownUniquelyReferenced(&filling), "a copy of the assembler shares a frame that is arriving")
+        fill(filling)
+        if let frame = filling.frame { queue.append(frame) } else { buffer = filling }
+    }
 
     /// The next whole frame; nil until its last byte is there.
     ///

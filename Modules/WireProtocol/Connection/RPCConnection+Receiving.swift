@@ -6,9 +6,23 @@ extension RPCConnection {
     /// Processes the bytes of one read, which may end anywhere in a frame.
     public mutating func receive(_ bytes: SharedBytes, at now: Instant) {
         guard phase != .closed, !bytes.isEmpty else { return }
+        assembler.append(bytes)
+        received(at: now)
+    }
+
+    /// After `receive`, lets the caller read the rest of a large frame straight into the frame's buffer.
+    ///
+    /// - Parameter read: Writes to the start of the memory without waiting, and returns the number of bytes written.
+    package mutating func receiveRest(at now: Instant, by read: (UnsafeMutableRawBufferPointer) -> Int) {
+        if phase == .open, isPeerProved, unsafe assembler.receiveRest(by: read) { received(at: now) }
+    }
+
+    /// The bytes that have arrived of a frame that is not complete.
+    package var begunByteCount: Int { assembler.byteCount }
+
+    private mutating func received(at now: Instant) {
         lastHeard = now
         pingedAt = nil
-        assembler.append(bytes)
         do throws(RPCError) {
             while phase != .closed, let frame = try nextFrame() {
                 frameDue = .distantFuture
