@@ -11,15 +11,19 @@ let strict: [SwiftSetting] = [
 ]
 // In modules also: every unsafe expression says so.
 let safe: [SwiftSetting] = strict + [.strictMemorySafety()]
+// On the data path of a release: no run-time checks of exclusive access, which take 8 % of a small request's time.
+// Debug builds and `make sanitizers` keep them.
+let hot: [SwiftSetting] = safe + [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
 // Tests run against the optimized modules. Optimizing their own code would take longer than it saves.
 let testing: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"])]
 
 func module(
-    _ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], resources: [Resource] = []
+    _ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], resources: [Resource] = [],
+    settings: [SwiftSetting] = safe
 ) -> Target {
     .target(
         name: name, dependencies: dependencies, path: "Modules/\(name)", exclude: exclude, resources: resources,
-        swiftSettings: safe)
+        swiftSettings: settings)
 }
 
 func tests(_ module: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
@@ -106,7 +110,7 @@ let package = Package(
         module("SchemaRegistry", ["Primitives", hashTrees] + crypto),
 
         // Mechanisms.
-        module("Transport", ["Primitives", "ClusterSecurity", "WireProtocol", "COpenSSL"] + nio),
+        module("Transport", ["Primitives", "ClusterSecurity", "WireProtocol", "COpenSSL"] + nio, settings: hot),
         module("TokenCheck", ["Primitives", "ClusterSecurity", .product(name: "JWTKit", package: "jwt-kit")]),
         module("HTTPRouting", ["Transport", logging, .product(name: "NIOCore", package: "swift-nio")] + http),
         module("Telemetry", ["Primitives", logging]),
@@ -126,7 +130,7 @@ let package = Package(
                 "ClusterSecurity", "Settings", "Metadata", "Groups", "Transactions", "Governance", "Transport",
                 "TokenCheck",
                 "Telemetry", "ControllerNode", "SchemaRegistry", "Metering",
-            ] + collections),
+            ] + collections, settings: hot),
 
         // Clients.
         module("AdminClient", ["Primitives", "ClusterSecurity", "WireProtocol", "Transport"]),

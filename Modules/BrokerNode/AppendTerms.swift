@@ -29,3 +29,17 @@ struct ProducedBatch: Sendable, Equatable {
     let logAppendTime: Timestamp
     let logStartOffset: Offset
 }
+
+/// Where the outcome of an append goes.
+enum ProduceReply {
+    /// To a request that came by a `ProduceRoute` and waits at `place` on the shard `home`. This allocates nothing.
+    case routed(on: BrokerShard, home: Int, place: Int)
+    case callback((Result<ProducedBatch, ProduceFailure>) -> Void)
+
+    func callAsFunction(_ result: Result<ProducedBatch, ProduceFailure>) {
+        switch self {
+        case .routed(let shard, let home, let place): shard.answerRouted(on: home, at: place, result)
+        case .callback(let callback): callback(result)
+        }
+    }
+}

@@ -6,6 +6,7 @@ internal import Primitives
 internal import RecordBatch
 internal import Replication
 internal import Settings
+internal import WireProtocol
 
 extension BrokerShard {
     /// How long a write to an internal topic may wait for replication, like Kafka's `offsets.commit.timeout.ms`.
@@ -19,12 +20,13 @@ extension BrokerShard {
         if let leader = partition.leader, leader.isUnderMinInSync { return done(.notEnoughReplicas) }
         guard batch.bytes.count <= Int(batchByteCountLimit) else { return done(.recordsTooLarge) }
         let terms = AppendTerms(acks: .all, deadline: now.advanced(byMilliseconds: Self.internalAppendMilliseconds))
-        stage(batch, in: partition, terms, at: wallClock) { result in
+        let reply = ProduceReply.callback { result in
             switch result {
             case .success: done(nil)
             case .failure(let failure): done(failure.appendFailure)
             }
         }
+        stage(batch, in: partition, terms, at: wallClock, reply: reply)
     }
 
     /// Writes records as one batch, as `appendInternal(_:in:then:)` does.
@@ -56,5 +58,22 @@ extension BrokerShard {
                 }
             },
             then: { (answers: [Result<Bool, ErrorCode>]) in reply((try? answers[0].get()) ?? false) })
+    }
+
+    /// Like `appendInternal(_:keyed:to:reply:)`, but if another broker leads the topic, it gets `request`.
+    ///
+    /// - Parameter reply: Told false also if the leader does not answer. The records may then have been stored.
+    func appendAtLeader<Request, Response>(
+        _ values: [SharedBytes], keyed key: String, to topic: InternalTopic,
+        by method: UnaryMethod<Request, Response>, _ request: Request, isStored: @escaping (Response) -> Bool,
+        reply: @escaping (Bool) -> Void
+    ) {
+        guard let id = resolve(topic.name, 0).id, let leader = image.partition(id)?.leader else { return reply(false) }
+        guard leader != node.id else { return appendInternal(values, keyed: key, to: topic, reply: reply) }
+        guard let calls = peerCalls, let endpoint = image.broker(leader)?.rpc else { return reply(false) }
+        let milliseconds = Self.internalAppendMilliseconds + 1_000
+        calls.call(leader, at: endpoint, method, request, withinMilliseconds: milliseconds) {
+            reply((try? $0.get()).map(isStored) ?? false)
+        }
     }
 }

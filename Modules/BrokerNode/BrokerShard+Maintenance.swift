@@ -307,6 +307,8 @@ extension BrokerShard {
             }
         }
         partitions = [:]
+        // A journal that stays is replayed at the next start, which does no harm.
+        if isClean { try? synchronizer.close() }
         do throws(MetadataFault) {
             try controller?.close(at: wallClock)
         } catch {

@@ -46,6 +46,7 @@ extension BrokerShard {
         let wasRegistered = isRegistered
         image = publication.image
         imageOffset = publication.nextOffset
+        routeGeneration += 1
         configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
         brokerEpoch = image.broker(node.id)?.epoch ?? brokerEpoch
         if isRegistered, !wasRegistered, !followsOrderlyStop {

@@ -14,7 +14,7 @@ internal import Transport
 /// One shard of a broker: the partitions, groups, connections and disk that one thread owns.
 ///
 /// Everything here runs on the shard's loop, in rounds (docs/decisions/0001-shards-and-asking.md). Other shards are
-/// reached by `ask` only.
+/// reached by `ask` and `tell` only.
 package final class BrokerShard {
     package let index: Int
     let node: BrokerIdentity
@@ -40,8 +40,11 @@ package final class BrokerShard {
     /// Whether the node is stopping. Waiting requests are then answered with whatever is available.
     private(set) var isDraining = false
     var writer = ByteWriter(capacity: 64 << 10)
-    /// A reusable response for produce requests that name a single partition, as most do.
-    var singleAnswer = ProduceResponse.single
+    var routedRequests = RoutedRequests()
+    /// Incremented whenever anything changes that a `ProduceRoute` remembers.
+    var routeGeneration: UInt64 = 0
+    /// The long polls whose partitions have moved in this round.
+    var wokenWatches: [FetchWatch] = []
     package internal(set) var partitions: [PartitionID: Partition] = [:]
     var groups: [PartitionIndex: GroupCoordinatorDriver] = [:]
     /// One ledger for each partition of `__loss_manifest` that this shard leads.
@@ -92,10 +95,12 @@ package final class BrokerShard {
     /// Connections that are not read because of a quota.
     var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
     package private(set) lazy var replicator = Replicator(shard: self)
+    private(set) lazy var synchronizer = Synchronizer(shard: self, secrets: secrets)
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
 
+    private let secrets: Entropy
     private var timers = Timers()
     private var diskWaiters: [DiskTicket: (DiskCompletion.Outcome) -> Void] = [:]
     private var lastTicket: UInt64 = 0
@@ -103,12 +108,8 @@ package final class BrokerShard {
     private var dirty: [Partition] = []
     /// A spare buffer that is swapped with `dirty`, so that a round does not allocate.
     private var writing: [Partition] = []
-    private var unsynchronized: [Partition] = []
-    /// A spare buffer that is swapped with `unsynchronized`.
-    private var synchronizable: [Partition] = []
-    /// Partitions with written records that no request waits for, keyed by the delay in milliseconds after which
-    /// `sweep` makes them durable.
-    private var lazilySynchronized: [Int64: [Partition]] = [:]
+    /// See `roundTime`.
+    private var knownTime: (now: Instant, wall: Timestamp)?
     /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
     var deletedNames: Set<String> = []
     /// The topics that are being created automatically, each with the requests that wait for it.
@@ -122,18 +123,17 @@ package final class BrokerShard {
     private var awaited: [Partition] = []
     /// The truncations that leaders have ordered, waiting to run one at a time.
     var discards = Deque<() -> Void>()
-    /// When each synchronize in flight began.
-    private var synchronizing: [DiskTicket: Instant] = [:]
     /// When the process last resumed after being suspended. Time before that does not count as a disk stall.
     var resumedAt: Instant?
     /// The deadline of the timer that is set to wake the controller.
     private var controllerDeadline: Instant?
-    private var outboxes: [[ShardWork]]
+    private var outboxes: [Outbox]
     private var completions: [DiskCompletion] = []
 
+    /// - Parameter secrets: Randomness that no client may predict. A simulation passes nil, which uses `entropy`.
     package init(
         index: Int, node: BrokerIdentity, limits: BrokerLimits, disk: any Disk, driver: any ShardDriver,
-        entropy: Entropy, logger: EventLog
+        entropy: Entropy, secrets: Entropy? = nil, logger: EventLog
     ) {
         self.index = index
         self.node = node
@@ -146,12 +146,22 @@ package final class BrokerShard {
         sessions = FetchSessions(limits: limits.sessions, entropy: self.entropy.split())
         quotaWindows = QuotaWindows(node.settings)
         authorizer = node.settings.accessPolicy.map { Authorizer($0) }
-        outboxes = Array(repeating: [], count: node.shardCount)
+        outboxes = Array(repeating: Outbox(), count: node.shardCount)
+        self.secrets = secrets ?? entropy
         auditing = Auditing(shard: self)
     }
 
     var now: Instant { driver.now }
     var wallClock: Timestamp { driver.wallClock }
+
+    /// The clocks as they were first read in this round, or after its latest write. The data path uses this, because
+    /// reading them for each request would cost a tenth of its time.
+    var roundTime: (now: Instant, wall: Timestamp) {
+        if let knownTime { return knownTime }
+        let time = (driver.now, driver.wallClock)
+        knownTime = time
+        return time
+    }
 }
 
 // MARK: Asking other shards
@@ -173,12 +183,18 @@ extension BrokerShard {
         guard target != index else { return question(self, continuation) }
         let home = index
         let carried = LoopConfined(Continuation(run: continuation), home: home)
-        let work = ShardWork { shard in
-            question(shard) { answer in
-                shard.outboxes[home].append(ShardWork { origin in carried.value(on: origin).run(answer) })
-            }
+        tell(target) { shard in
+            question(shard) { answer in shard.tell(home) { origin in carried.value(on: origin).run(answer) } }
         }
-        outboxes[target].append(work)
+    }
+
+    /// Like `ask`, for work that has no answer.
+    ///
+    /// - Parameter isUrgent: If false, another shard is not woken for the work, which goes with the next that is.
+    func tell(_ target: Int, isUrgent: Bool = true, _ work: @escaping @Sendable (BrokerShard) -> Void) {
+        guard target != index else { return work(self) }
+        outboxes[target].work.append(ShardWork(run: work))
+        if isUrgent { outboxes[target].isUrgent = true }
     }
 
     /// Puts the same question to every shard; the answers come in the order of the shards.
@@ -190,6 +206,21 @@ extension BrokerShard {
         for target in 0..<node.shardCount {
             ask(target, question) { gathered.set($0, at: target) }
         }
+    }
+}
+
+/// The work for another shard, which is handed over once a round.
+private struct Outbox {
+    var work: [ShardWork] = []
+    var isUrgent = false
+
+    mutating func take() -> [ShardWork] {
+        // The buffer is handed over with the work. The next round probably needs as much capacity.
+        var taken: [ShardWork] = []
+        taken.reserveCapacity(work.count)
+        swap(&taken, &work)
+        isUrgent = false
+        return taken
     }
 }
 
@@ -242,21 +273,22 @@ extension BrokerShard {
         while let action = timers.takeDue(at: now) { action() }
     }
 
-    /// Ends a round with one write per partition, one synchronize per file and one hand-over per target shard. The loop
+    /// Ends a round with one write per partition, one write of the journal and one hand-over per target shard. The loop
     /// then flushes each connection that has output, once.
     package func endRound() {
         turnController()
-        writeDirtyPartitions()
-        replicator.endRound()
-        beginSynchronizing()
+        repeat {
+            writeDirtyPartitions()
+            replicator.endRound()
+            // A response may let its connection go on to a request that stages or wakes more.
+            while let watch = wokenWatches.popLast() { watch.read() }
+            synchronizer.endRound()
+        } while !dirty.isEmpty || !wokenWatches.isEmpty
         disk.flushSubmissions()
-        for target in outboxes.indices where !outboxes[target].isEmpty {
-            // The buffer is handed over with the work. The next round probably needs as much capacity.
-            var work: [ShardWork] = []
-            work.reserveCapacity(outboxes[target].count)
-            swap(&work, &outboxes[target])
-            driver.post(work, to: target)
+        for target in outboxes.indices where outboxes[target].isUrgent {
+            driver.post(outboxes[target].take(), to: target)
         }
+        knownTime = nil
         if let deadline = timers.nextDeadline { driver.wake(at: deadline) }
     }
 
@@ -264,9 +296,7 @@ extension BrokerShard {
     func markDirty(_ partition: Partition) { dirty.append(partition) }
 
     /// Notes that a request waits on `partition`, so that the end of the round considers a synchronize.
-    func markAwaited(_ partition: Partition) {
-        if partition.needsSynchronize { unsynchronized.append(partition) }
-    }
+    func markAwaited(_ partition: Partition) { synchronizer.consider(partition) }
 
     /// Lets the controller, if it runs on this shard, process its pending work.
     private func turnController() {
@@ -298,9 +328,11 @@ extension BrokerShard {
     package func abandon() {
         timers = Timers()
         (diskWaiters, producerIDWaiters) = ([:], [])
-        outboxes = Array(repeating: [], count: node.shardCount)
+        outboxes = Array(repeating: Outbox(), count: node.shardCount)
         (partitions, groups, transactions, lossLedgers) = ([:], [:], [:], [:])
-        (dirty, unsynchronized, lazilySynchronized, awaited, mutedConnections) = ([], [], [:], [], [:])
+        (dirty, wokenWatches, awaited, mutedConnections) = ([], [], [], [:])
+        routedRequests = RoutedRequests()
+        synchronizer.abandon()
         discards = []
         loggedInConnections = [:]
         (auditing, usage) = (nil, nil)
@@ -314,10 +346,12 @@ extension BrokerShard {
         while !dirty.isEmpty {
             swap(&dirty, &writing)
             for partition in writing {
+                let now = roundTime.now
+                knownTime = nil
                 let fault = partition.writeStaged(on: disk, at: now)
                 if let fault { noteFault(fault) }
                 note(diskRefuses: fault?.isRefusal == true, partition.id)
-                if partition.needsSynchronize { unsynchronized.append(partition) }
+                synchronizer.consider(partition)
                 watchDeadlines(of: partition)
             }
             writing.removeAll(keepingCapacity: true)
@@ -341,62 +375,6 @@ extension BrokerShard {
                 partition.failOverdue(at: now)
                 watchDeadlines(of: partition)
             }
-        }
-    }
-
-    /// Submits a synchronize for each partition where a request waits for one. The others wait for the next sweep.
-    private func beginSynchronizing() {
-        guard !unsynchronized.isEmpty else { return }
-        swap(&unsynchronized, &synchronizable)
-        for partition in synchronizable {
-            synchronize(partition, isOverdue: false)
-            synchronizeLater(partition)
-        }
-        synchronizable.removeAll(keepingCapacity: true)
-    }
-
-    private func synchronizeLater(_ partition: Partition) {
-        guard !partition.isSweepDue, partition.needsSynchronize else { return }
-        partition.isSweepDue = true
-        let milliseconds =
-            partition.settings.writeCaching
-            ? limits.cachedSynchronizeMilliseconds : limits.lazySynchronizeMilliseconds
-        if lazilySynchronized[milliseconds, default: []].isEmpty {
-            schedule(afterMilliseconds: milliseconds) { [self] in sweep(after: milliseconds) }
-        }
-        lazilySynchronized[milliseconds, default: []].append(partition)
-    }
-
-    /// Synchronizes the partitions whose delay has passed, although no request waits for them.
-    private func sweep(after milliseconds: Int64) {
-        for partition in lazilySynchronized.removeValue(forKey: milliseconds) ?? [] {
-            partition.isSweepDue = false
-            synchronize(partition, isOverdue: true)
-            // Try again later if the synchronize could not be started.
-            synchronizeLater(partition)
-        }
-    }
-
-    func synchronize(_ partition: Partition, isOverdue: Bool) {
-        let ticket = nextTicket()
-        do throws(LogFault) {
-            guard try partition.beginSynchronize(on: disk, ticket: ticket, isOverdue: isOverdue) else { return }
-        } catch { return noteFault(error) }
-        let start = driver.now
-        synchronizing[ticket] = start
-        awaitDisk(ticket) { [self] outcome in
-            synchronizing[ticket] = nil
-            let nanoseconds = driver.now.nanoseconds - start.nanoseconds
-            if case .failed(let fault) = outcome {
-                metrics.synchronized(afterNanoseconds: nanoseconds, failed: true)
-                partition.synchronizeCompleted(ticket, fault: fault)
-                noteFault(.failed(fault))
-            } else {
-                metrics.synchronized(afterNanoseconds: nanoseconds, failed: false)
-                partition.synchronizeCompleted(ticket, fault: nil)
-            }
-            if partition.needsSynchronize { unsynchronized.append(partition) }
-            checkpointIfDue(partition)
         }
     }
 }
@@ -432,7 +410,4 @@ extension BrokerShard {
     }
 
     func cancel(_ timer: TimerID) { timers.cancel(timer) }
-
-    /// When the oldest synchronize in flight began, or nil if there is none.
-    var oldestSynchronize: Instant? { synchronizing.values.min() }
 }

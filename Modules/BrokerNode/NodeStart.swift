@@ -25,8 +25,8 @@ struct NodeStart: Sendable {
     private let group: ShardLoopGroup
     private let log: EventLog
 
-    /// Locks the data folder and reads its identity. A new folder of a broker in a cluster takes the cluster id from
-    /// the controllers.
+    /// Locks the data folder, reads its identity and replays its journals. A new folder of a broker in a cluster takes
+    /// the cluster id from the controllers.
     init(settings: BrokerSettings, dataDirectory: String, group: ShardLoopGroup, log: EventLog) async throws {
         self.settings = settings
         self.group = group
@@ -53,6 +53,9 @@ struct NodeStart: Sendable {
         }
         do throws(DiskFault) {
             previousEpoch = try CleanShutdown.proof(on: disk)
+            // A shard may open a log as soon as it gets metadata, so this comes before there are shards.
+            let restoredByteCount = try Journal.replay(on: disk)
+            if restoredByteCount > 0 { log.notice("\(restoredByteCount) bytes were restored from the journal") }
         } catch {
             throw StartFailure.folderUnusable(path: dataDirectory, error)
         }
@@ -91,7 +94,8 @@ struct NodeStart: Sendable {
             let disk = try Self.disk(identity.dataDirectory, settings)
             let shard = BrokerShard(
                 index: loop.index, node: identity, limits: limits, disk: disk,
-                driver: LoopDriver(loop: loop, shards: shards), entropy: entropy.split(), logger: log)
+                driver: LoopDriver(loop: loop, shards: shards), entropy: entropy.split(), secrets: .fromSystem(),
+                logger: log)
             shards.add(shard)
         }
         let logins = LoginWorker(shards: shards, settings: settings, log: log)

@@ -11,8 +11,6 @@ package import StorageEngine
 ///
 /// It is confined to its shard. Appends are staged during a round, and `endRound` writes and answers them together.
 package final class Partition {
-    typealias ProduceReply = (Result<ProducedBatch, ProduceFailure>) -> Void
-
     /// An append that is staged and not yet written.
     private struct Staged {
         let batch: ProducedBatch
@@ -99,6 +97,8 @@ package final class Partition {
     private var isSynchronizing = false
     /// Whether the shard has scheduled a lazy synchronize for this partition.
     var isSweepDue = false
+    /// Whether this partition waits for the next write of the shard's journal.
+    var isQueuedForJournal = false
     /// Whether the shard has scheduled the deletion of this partition's removed segments.
     var isPurgeDue = false
     /// What was written since the node started, duplicates not counted, for metrics.
@@ -137,7 +137,7 @@ package final class Partition {
 
     /// Whether a producer, consumer or leader is waiting for a synchronize. With `write.caching` none of them waits for
     /// the disk, and only the number of unsynchronized bytes counts.
-    private var isSynchronizeWanted: Bool {
+    var isSynchronizeWanted: Bool {
         guard !settings.writeCaching else { return log.unsynchronizedByteCount >= Self.cachedByteCountMax }
         return waitingStart < waiting.count || !watchers.isEmpty || !endWaiters.isEmpty || !replicated.isEmpty
     }
@@ -151,7 +151,7 @@ extension Partition {
     /// - Parameter header: A header, with a matching checksum, to store instead of the batch's own.
     func append(
         _ batch: Batch, header: BatchHeader?, _ terms: AppendTerms, logAppendTime: Timestamp, at wall: Timestamp,
-        reply: @escaping ProduceReply
+        reply: ProduceReply
     ) {
         guard isLeader else { return reply(.failure(.notLeader)) }
         let appended: Appended
@@ -171,7 +171,7 @@ extension Partition {
 
     /// Refuses an append. With `acks=all`, an unexpected log end is reported only once it is committed. Until then it
     /// could be lost with this leader, and the client cannot read up to it.
-    private func refuse(_ refusal: AppendRefusal, _ terms: AppendTerms, _ reply: @escaping ProduceReply) {
+    private func refuse(_ refusal: AppendRefusal, _ terms: AppendTerms, _ reply: ProduceReply) {
         guard case .endOffsetChanged(let end) = refusal, terms.acks == .all else {
             return reply(.failure(.refused(refusal)))
         }
@@ -188,7 +188,7 @@ extension Partition {
     /// A verification in flight for this producer was about the transaction that now ends, so its answer must not admit
     /// any more batches.
     func append(
-        _ marker: TransactionMarker, _ terms: AppendTerms, at wall: Timestamp, reply: @escaping ProduceReply
+        _ marker: TransactionMarker, _ terms: AppendTerms, at wall: Timestamp, reply: ProduceReply
     ) {
         guard isLeader else { return reply(.failure(.notLeader)) }
         let appended: Appended
@@ -324,16 +324,12 @@ extension Partition {
 // MARK: Durability and visibility
 
 extension Partition {
-    /// Starts a synchronize if a request waits for one, or if `isOverdue`.
+    /// Starts a synchronize or a write of the journal, unless one is in flight.
     ///
-    /// - Returns: Whether a synchronize was submitted under `ticket`.
-    func beginSynchronize(
-        on disk: any Disk, ticket: @autoclosure () -> DiskTicket, isOverdue: Bool
-    ) throws(LogFault) -> Bool {
-        guard !isSynchronizing, isOverdue || isSynchronizeWanted, log.needsSynchronize else { return false }
-        isSynchronizing = try withLog { log throws(LogFault) in
-            try log.beginSynchronize(on: disk, ticket: ticket())
-        }
+    /// - Parameter begin: Returns whether it has started one.
+    func beginSynchronize(_ begin: (inout PartitionLog) throws(LogFault) -> Bool) throws(LogFault) -> Bool {
+        guard !isSynchronizing else { return false }
+        isSynchronizing = try withLog(begin)
         return isSynchronizing
     }
 
@@ -343,7 +339,7 @@ extension Partition {
     func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
         isSynchronizing = false
         log.synchronizeCompleted(ticket, fault: fault)
-        if let fault { failPending(.storage(.failed(fault))) } else { noteDurable() }
+        if case .failed(let fault) = log.state { failPending(.storage(.failed(fault))) } else { noteDurable() }
     }
 
     /// The end of the records that are as safe here as the topic requires: durable, or just written with

@@ -42,6 +42,13 @@ int myelin_allocate(int descriptor, int64_t position, int64_t count) {
     return fallocate(descriptor, 0, position, count) < 0 ? -errno : 0;
 }
 
+int myelin_open_direct(int directory, const char *path) {
+    int flags = O_WRONLY | O_DSYNC | O_CLOEXEC;
+    int descriptor = openat(directory, path, flags | O_DIRECT);
+    if (descriptor < 0 && errno == EINVAL) descriptor = openat(directory, path, flags);
+    return descriptor < 0 ? -errno : descriptor;
+}
+
 int myelin_eventfd(void) {
     int descriptor = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
     return descriptor < 0 ? -errno : descriptor;

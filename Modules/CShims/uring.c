@@ -28,6 +28,7 @@ static bool is_capable(struct io_uring *ring, const struct io_uring_params *para
     struct io_uring_probe *probe = io_uring_get_probe_ring(ring);
     if (!probe) return false;
     bool capable = io_uring_opcode_supported(probe, IORING_OP_READ)
+        && io_uring_opcode_supported(probe, IORING_OP_WRITE)
         && io_uring_opcode_supported(probe, IORING_OP_FSYNC)
         && io_uring_opcode_supported(probe, IORING_OP_ASYNC_CANCEL);
     io_uring_free_probe(probe);
@@ -64,6 +65,15 @@ bool myelin_ring_push_read(
     struct io_uring_sqe *entry = io_uring_get_sqe(&ring->ring);
     if (!entry) return false;
     io_uring_prep_read(entry, descriptor, target, count, (uint64_t)position);
+    io_uring_sqe_set_data64(entry, token);
+    return true;
+}
+
+bool myelin_ring_push_write(
+    struct myelin_ring *ring, int descriptor, const void *source, uint32_t count, int64_t position, uint64_t token) {
+    struct io_uring_sqe *entry = io_uring_get_sqe(&ring->ring);
+    if (!entry) return false;
+    io_uring_prep_write(entry, descriptor, source, count, (uint64_t)position);
     io_uring_sqe_set_data64(entry, token);
     return true;
 }

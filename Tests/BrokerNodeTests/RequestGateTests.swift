@@ -75,7 +75,7 @@ struct RequestGateTests {
 
     @Test("every request in every version is answered as the access rules say", arguments: Rules.allCases)
     func everyRequest(rules: Rules) throws {
-        let cluster = try guardedCluster()
+        let cluster = try HandDrivenCluster.guarded()
         let topic = cluster.create("orders")
         for request in BrokerNodeTests.everyRequest { try check(request, rules, topic, in: cluster) }
     }
@@ -101,7 +101,7 @@ struct RequestGateTests {
 
     @Test("a request needs all that its table lists, and a right to the cluster stands for one to a resource")
     func eachNeed() throws {
-        let cluster = try guardedCluster()
+        let cluster = try HandDrivenCluster.guarded()
         let topic = cluster.create("orders")
         for request in BrokerNodeTests.everyRequest { try checkNeeds(request, topic, in: cluster) }
     }
@@ -138,17 +138,18 @@ struct RequestGateTests {
         produce.acks = -1
         return produce as? Request ?? sample
     }
+}
 
-    private func guardedCluster() throws -> HandDrivenCluster {
+extension HandDrivenCluster {
+    /// A broker that checks access rules.
+    static func guarded() throws -> HandDrivenCluster {
         HandDrivenCluster(
             settings: try BrokerSettings(
                 SettingLayers(flags: ["authorizer.class.name": "StandardAuthorizer", "myelin.audit.enable": "false"])))
     }
-}
 
-extension HandDrivenCluster {
     /// Runs `body` while access rules hold.
-    fileprivate func with<Answer>(_ entries: [AccessControlEntry], _ body: () throws -> Answer) rethrows -> Answer {
+    func with<Answer>(_ entries: [AccessControlEntry], _ body: () throws -> Answer) rethrows -> Answer {
         publish(entries.map { .security(.entryAdded($0)) })
         defer { publish(entries.map { .security(.entryRemoved($0)) }) }
         return try body()

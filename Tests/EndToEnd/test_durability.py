@@ -108,3 +108,23 @@ def test_the_end_of_a_partition_does_not_go_back_with_a_crash(own_node, topic):
             answer = connection.ask(wire.LIST_OFFSETS, 1, wire.int32(-1) + wire.array([latest]))
         assert (answer.int32(), answer.string(), answer.int32(), answer.int32()) == (1, topic, 1, 0)
         assert (answer.int16(), answer.int64(), answer.int64()) == (0, -1, 300)
+
+
+@pytest.mark.parametrize("mechanism", ["auto", "threads"])
+def test_the_journal_restores_what_a_power_cut_took_from_the_segments(own_node, topic, mechanism):
+    node = own_node(settings={"myelin.disk.mechanism": mechanism})
+    create(node, topic, 3)
+    producer = Producer({"bootstrap.servers": node.bootstrap, "acks": "all", "linger.ms": 0})
+    # One record at a time, so that every partition has joined the journal with its first.
+    for number in range(30):
+        producer.produce(topic, str(number), partition=number % 3)
+        assert producer.flush(10) == 0
+    node.kill()
+    for segment in node.data.glob(f"{topic}-*/*.log"):
+        os.truncate(segment, 0)
+    node.start()
+    node.says("bytes were restored from the journal")
+    for partition in range(3):
+        assert [int(value) for _, value in read_all(node, topic, partition)] == list(range(partition, 30, 3))
+    node.stop()
+    assert not [*node.data.glob("*.journal"), *node.data.glob("*/*.key")]

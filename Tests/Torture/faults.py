@@ -4,6 +4,9 @@
 Every function takes a `Run` and returns a sentence for its log. Who is hit is decided by what it does at that moment.
 """
 
+import fcntl
+import os
+import struct
 import subprocess
 import time
 from pathlib import Path
@@ -238,6 +241,30 @@ def disk_frozen(run):
     finally:
         command("fsfreeze", "-u", node["disk"])
     return f"disk of broker {node['id']} frozen for {seconds} s"
+
+
+# EXT4_IOC_SHUTDOWN with EXT4_GOING_FLAGS_NOLOGFLUSH: the file system drops whatever it has not written yet.
+SHUT_DOWN = (0x8004587D, struct.pack("I", 2))
+
+
+def power_cut(run):
+    """All brokers lose their page cache at the same moment, so only what was durable survives."""
+    brokers = run.cluster.nodes("broker")
+    for node in brokers:
+        run.cluster.pause("broker", node["id"])
+    for node in brokers:
+        folder = os.open(node["disk"], os.O_RDONLY)
+        try:
+            fcntl.ioctl(folder, *SHUT_DOWN)
+        finally:
+            os.close(folder)
+    for node in brokers:
+        run.cluster.kill("broker", node["id"])
+    time.sleep(run.chance.uniform(1, 2))
+    for node in brokers:
+        command("umount", node["disk"])
+    run.cluster.tool("up")
+    return "power cut of all brokers"
 
 
 # The broker whose disk breaks.

@@ -44,6 +44,7 @@ ROWS = [
         gap_max=35, namespaces=True),
     Row("clients-cut-off", [faults.cut_leader_from_clients], gap_max=None, namespaces=True),
     Row("disk", [faults.disk_full, faults.disk_frozen], gap_max=30, disk_size="192M"),
+    Row("power-cut", [faults.power_cut], gap_max=30, disk_size="192M", faults_min=2),
     Row("disk-fails", [faults.disk_fails], gap_max=15, disk_size="192M", prepare=[faults.put_on_failing_disk],
         faults_min=1),
     # A bit that flips where nobody reads is the scrub's to find.
@@ -57,5 +58,6 @@ ROWS = [
     Row("clock", [faults.jump_clock], gap_max=3, clocks=True, faults_min=2),
     # A cluster that loses what it acknowledged, because its one copy is cut off: the checker must say so.
     Row("canary", [faults.lose_the_only_copy], gap_max=None, faults_min=1, replicas=1,
-        expected=frozenset({"lost", "observed_lost"}), ci=ALWAYS),
+        # The journal would put back what was cut off.
+        settings={"myelin.journal.bytes": 0}, expected=frozenset({"lost", "observed_lost"}), ci=ALWAYS),
 ]

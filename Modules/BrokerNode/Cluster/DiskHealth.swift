@@ -72,7 +72,7 @@ extension BrokerShard {
         func isLong(since begin: Instant, until end: Instant) -> Bool {
             end >= max(begin, resumedAt ?? begin).advanced(byMilliseconds: DiskHealth.stallMilliseconds)
         }
-        if let since = oldestSynchronize, isLong(since: since, until: now) { return true }
+        if let since = synchronizer.oldestStart, isLong(since: since, until: now) { return true }
         return refusals.contains { id, refusal in
             // A log that could not be opened counts as failing until now, however rarely it is retried.
             let last = metrics.unopened[id] == nil ? refusal.last : now

@@ -8,8 +8,9 @@ internal import Replication
 internal import StorageEngine
 
 extension BrokerShard {
+    /// The general path. Most requests name one partition, and after the first they take a `ProduceRoute` instead.
     func produce(_ request: ProduceRequest, _ context: RequestContext) {
-        charge(context)
+        charge(context.byteCount, to: context.rates, of: context.connection)
         let gate = gate(for: context)
         defer { gate?.tell() }
         let refusal = request.transactionalID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
@@ -18,19 +19,21 @@ extension BrokerShard {
             let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
             for partition in topic.partitionData {
                 let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
-                let records = records(of: partition, at: resolved, in: request, context)
-                // Most requests are for one partition: there is nothing to split and nothing to gather.
-                if topic.partitionData.count == 1, request.topicData.count == 1 {
-                    return produceOne(records, request, context)
-                }
+                let records = records(
+                    partition.records, to: resolved,
+                    expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
+                    in: request, version: context.version, rates: context.rates, of: context.connection)
                 items.append((records.resolved.id, records))
             }
         }
+        if items.count == 1, let id = items[0].id { addRoute(for: request, to: id, context) }
         let (home, rate) = (index, context.rates?.request)
         askPartitions(
             items,
             { shard, _, records, reply in
-                shard.charging(shard.index == home ? nil : rate) { shard.appendProduced(records, reply: reply) }
+                shard.charging(shard.index == home ? nil : rate) {
+                    shard.appendProduced(records, reply: .callback(reply))
+                }
             }
         ) { [self] answers in
             answerProduce(request, answers, context)
@@ -39,32 +42,20 @@ extension BrokerShard {
 
     /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
     /// response. Otherwise all requests that arrive meanwhile would be accepted at once and add up to one long wait.
-    private func charge(_ context: RequestContext) {
-        let wait = context.rates?.produce?.use(Double(context.byteCount), at: now) ?? 0
-        if wait > 0 { context.connection.mute(forNanoseconds: wait) }
+    func charge(_ byteCount: Int, to rates: ClientRates?, of connection: KafkaConnection) {
+        let wait = rates?.produce?.use(Double(byteCount), at: now) ?? 0
+        if wait > 0 { connection.mute(forNanoseconds: wait) }
     }
 
-    private func produceOne(_ records: ProducedRecords, _ request: ProduceRequest, _ context: RequestContext) {
-        let owner = records.resolved.id.map { shard(of: $0) } ?? index
-        let reply: ProduceReply = { [self] answer in answerOne(request, answer, context) }
-        guard owner != index else { return appendProduced(records, reply: reply) }
-        let rate = context.rates?.request
-        ask(
-            owner, { shard, reply in shard.charging(rate) { shard.appendProduced(records, reply: reply) } }, then: reply
-        )
-    }
-
-    private func records(
-        of partition: ProduceRequest.PartitionProduceData, at resolved: ResolvedPartition, in request: ProduceRequest,
-        _ context: RequestContext
+    func records(
+        _ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil, in request: ProduceRequest,
+        version: Int16, rates: ClientRates?, of connection: KafkaConnection
     ) -> ProducedRecords {
         ProducedRecords(
-            resolved: resolved, bytes: partition.records, acks: RequiredAcks(rawValue: request.acks),
-            expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
+            resolved: resolved, bytes: bytes, acks: RequiredAcks(rawValue: request.acks), expectedEnd: expectedEnd,
             timeoutMilliseconds: Int64(max(0, request.timeoutMs)), transactionalID: request.transactionalID,
-            version: context.version, client: authorizer == nil ? nil : context.connection.client,
-            principal: usage == nil ? "" : context.connection.client.principal.name,
-            requestRate: context.rates?.request)
+            version: version, client: authorizer == nil ? nil : connection.client,
+            principal: usage == nil ? "" : connection.client.principal.name, requestRate: rates?.request)
     }
 
     private func resolve(
@@ -73,21 +64,7 @@ extension BrokerShard {
         context.version >= 13 ? resolve(topic.topicID, index) : resolve(topic.name, index)
     }
 
-    /// Like `answerProduce` for a single partition. A successful append is answered from a reusable response.
-    private func answerOne(
-        _ request: ProduceRequest, _ answer: Result<ProducedBatch, ProduceFailure>, _ context: RequestContext
-    ) {
-        guard request.acks != 0, case .success = answer else { return answerProduce(request, [answer], context) }
-        let wait = context.rates?.produce?.waitNanoseconds(at: now) ?? 0
-        let topic = request.topicData[0]
-        singleAnswer.responses[0].name = topic.name
-        singleAnswer.responses[0].topicID = topic.topicID
-        singleAnswer.responses[0].partitionResponses[0] = partitionResponse(
-            topic.partitionData[0].index, answer, version: context.version)
-        respond(singleAnswer, to: context, waitNanoseconds: wait, for: .producerByteRate)
-    }
-
-    private func answerProduce(
+    func answerProduce(
         _ request: ProduceRequest, _ answers: [Result<ProducedBatch, ProduceFailure>], _ context: RequestContext
     ) {
         let wait = context.rates?.produce?.waitNanoseconds(at: now) ?? 0
@@ -164,17 +141,6 @@ extension BrokerShard {
     }
 }
 
-extension ProduceResponse {
-    /// An empty response for one partition, for the caller to fill in.
-    static var single: ProduceResponse {
-        var topic = TopicProduceResponse()
-        topic.partitionResponses = [PartitionProduceResponse()]
-        var response = ProduceResponse()
-        response.responses = [topic]
-        return response
-    }
-}
-
 /// The records of one partition of a produce request.
 struct ProducedRecords: Sendable {
     let resolved: ResolvedPartition
@@ -196,10 +162,8 @@ struct ProducedRecords: Sendable {
 }
 
 extension BrokerShard {
-    typealias ProduceReply = (Result<ProducedBatch, ProduceFailure>) -> Void
-
     /// Validates what a client sent to a partition of this shard, and stages it.
-    func appendProduced(_ records: ProducedRecords, reply: @escaping ProduceReply) {
+    func appendProduced(_ records: ProducedRecords, reply: ProduceReply) {
         let id: PartitionID
         switch records.resolved {
         case .known(let known): id = known
@@ -213,7 +177,7 @@ extension BrokerShard {
         guard !partition.settings.isInternal else { return reply(.failure(.internalTopic)) }
         if let failure = refusal(of: acks, by: partition) { return reply(.failure(failure)) }
         if let excess = storageExcess(of: partition.topic) { return reply(.failure(.tenantIsFull(excess))) }
-        let wall = wallClock
+        let (now, wall) = roundTime
         do throws(BatchRefusal) {
             let rules = partition.settings.batchRules(at: wall)
             let valid = try codecs.validator.validate(records.bytes ?? .empty, rules: rules)
@@ -233,7 +197,7 @@ extension BrokerShard {
     /// Stages a batch that has passed all checks of its records.
     func appendValid(
         _ valid: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
-        at wall: Timestamp, reply: @escaping ProduceReply
+        at wall: Timestamp, reply: ProduceReply
     ) {
         // A producer without transactions pays only for this look at the attributes.
         guard valid.header.isOrdinary else {
@@ -258,11 +222,11 @@ extension BrokerShard {
 
     func stage(
         _ valid: ValidatedBatch, in partition: Partition, _ terms: AppendTerms, at wall: Timestamp,
-        reply: @escaping ProduceReply
+        reply: ProduceReply
     ) throws(BatchRefusal) {
-        let settings = partition.settings
         var batch = valid.batch
-        if let codec = settings.storedCodec, codec != batch.header.codec, !batch.header.isEmpty {
+        if let codec = partition.settings.storedCodec, codec != batch.header.codec, !batch.header.isEmpty {
+            let settings = partition.settings
             guard codec != .none || valid.recordsByteCount <= settings.batchBytesMax else {
                 throw .tooLarge(byteCount: valid.recordsByteCount, byteCountMax: settings.batchBytesMax)
             }
@@ -271,7 +235,7 @@ extension BrokerShard {
                 throw .tooLarge(byteCount: batch.bytes.count, byteCountMax: settings.batchBytesMax)
             }
         }
-        if settings.stampsAppendTime {
+        if partition.settings.stampsAppendTime {
             let header = batch.header(stampedAt: wall, .logAppendTime)
             stage(batch, header: header, in: partition, terms, logAppendTime: wall, at: wall, reply: reply)
         } else if !valid.statesMaxTimestamp {
@@ -297,7 +261,7 @@ extension BrokerShard {
     /// Stages a valid batch, to be written when the round ends.
     func stage(
         _ batch: Batch, header: BatchHeader? = nil, in partition: Partition, _ terms: AppendTerms,
-        logAppendTime: Timestamp = .none, at wall: Timestamp, reply: @escaping ProduceReply
+        logAppendTime: Timestamp = .none, at wall: Timestamp, reply: ProduceReply
     ) {
         if !partition.hasStaged { markDirty(partition) }
         partition.append(batch, header: header, terms, logAppendTime: logAppendTime, at: wall, reply: reply)

@@ -64,7 +64,14 @@ extension FetchTarget {
 
 /// A fetch request that is answered when enough bytes are available or its wait time has passed.
 final class LongPoll {
-    private typealias Outcome = Result<PartitionRead, ReadFailure>
+    private typealias Outcome = FetchWatch.Outcome
+
+    /// The partitions of the request that one shard owns, and its latest report about them.
+    private struct Part {
+        let shard: Int
+        let places: [Int]
+        var report: FetchWatch.Report?
+    }
 
     private let shard: BrokerShard
     private let context: RequestContext
@@ -74,14 +81,11 @@ final class LongPoll {
     /// The generation of the access rules that `addresses` were checked against.
     private var securityGeneration: UInt64 = 0
     private var deadlineTimer: TimerID?
-    private var deadline: Instant
+    private let deadline: Instant
     private var isDone = false
-    /// True while a read is in progress. If records arrive meanwhile, the partitions are read again.
-    private var isReading = false
-    private var mustLookAgain = false
-    /// The watches registered on the shards. They are removed when the fetch ends.
-    private var watches: [(shard: Int, watch: UInt64, partitions: [PartitionID])] = []
-    private var isWatching = false
+    private var parts: [Part] = []
+    /// Counts the calls of `read`, so that the reports of an earlier one are ignored.
+    private var attempt = 0
 
     init(shard: BrokerShard, context: RequestContext, request: FetchRequest, fetch: FetchSessions.Fetch) {
         self.shard = shard
@@ -124,115 +128,89 @@ final class LongPoll {
     }
     private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
 
-    /// Reads the available records, and either answers or waits for more.
+    /// Has each shard read its partitions. The fetch is answered when all have reported and there is enough.
     func read() {
-        isReading = true
-        mustLookAgain = false
+        endWatches()
         // The client may have lost its permission while it was waiting.
         if securityGeneration != shard.securityGeneration { lookUpAddresses() }
         var places = Array(repeating: [Int](), count: shard.node.shardCount)
         for (place, address) in addresses.enumerated() {
             places[address.id.map { shard.shard(of: $0) } ?? shard.index].append(place)
         }
-        let involved = places.indices.filter { !places[$0].isEmpty }
-        guard !involved.isEmpty else { return finish([]) }
-        let gathering = Gathering<[Outcome]>(count: involved.count) { [self] answers in
-            isReading = false
-            var outcomes = Array(repeating: Outcome.failure(.unknownPartition), count: addresses.count)
-            for (target, answer) in zip(involved, answers) {
-                for (place, outcome) in zip(places[target], answer) { outcomes[place] = outcome }
-            }
-            decide(outcomes)
-        }
-        for (order, target) in involved.enumerated() {
-            let asked = places[target].map { (addresses[$0], fetch.targets[$0]) }
-            let budget = byteCountMax
-            let reader = reader
-            let rate = target == shard.index ? nil : context.rates?.request
-            shard.ask(
-                target,
-                { shard, reply in
-                    shard.charging(rate) { shard.readAll(asked, for: reader, byteCountMax: budget, reply: reply) }
+        parts = places.enumerated().filter { !$0.element.isEmpty }.map { Part(shard: $0.offset, places: $0.element) }
+        guard !parts.isEmpty else { return finish([]) }
+        attempt += 1
+        for (number, part) in parts.enumerated() { begin(part, number) }
+    }
+
+    private func begin(_ part: Part, _ number: Int) {
+        let (home, owner, attempt) = (shard.index, part.shard, attempt)
+        let terms = FetchWatch.Terms(
+            asked: part.places.map { (addresses[$0], fetch.targets[$0]) }, reader: reader, byteCountMin: byteCountMin,
+            byteCountMax: byteCountMax, rate: owner == home ? nil : context.rates?.request)
+        let carried = LoopConfined(self, home: home)
+        shard.tell(owner) { shard in
+            FetchWatch(on: shard, terms) { report in
+                shard.tell(home) { origin in
+                    let poll = carried.value(on: origin)
+                    guard !poll.isDone, poll.attempt == attempt else {
+                        return poll.unwatch(report.watch, of: terms.asked.compactMap(\.address.id), on: owner)
+                    }
+                    poll.parts[number].report = report
+                    poll.decide()
                 }
-            ) {
-                gathering.set($0, at: order)
-            }
+            }.read()
         }
     }
 
-    private func decide(_ outcomes: [Outcome]) {
-        guard !isDone else { return }
-        guard context.connection.isOpen else { return finish([]) }
-        var byteCount = 0
-        var mustAnswer = shard.now >= deadline || shard.isDraining
-        for outcome in outcomes {
-            switch outcome {
-            case .success(let read):
-                byteCount += read.records.byteCount
-                if read.divergence != nil || read.preferredReplica != nil { mustAnswer = true }
-            case .failure: mustAnswer = true
-            }
+    private func decide() {
+        var (byteCount, isFinal) = (0, false)
+        for part in parts {
+            guard let report = part.report else { return }
+            byteCount += report.outcomes.reduce(0) { $0 + $1.recordByteCount }
+            isFinal = isFinal || report.isFinal
         }
-        if mustAnswer || byteCount >= byteCountMin { return finish(outcomes) }
-        if mustLookAgain { return read() }
-        wait(outcomes)
+        guard context.connection.isOpen else { return finish([]) }
+        if securityGeneration != shard.securityGeneration { return read() }
+        guard isFinal || byteCount >= byteCountMin || shard.isDraining else { return wait() }
+        var outcomes = Array(repeating: Outcome.failure(.unknownPartition), count: addresses.count)
+        for part in parts {
+            for (place, outcome) in zip(part.places, part.report?.outcomes ?? []) { outcomes[place] = outcome }
+        }
+        finish(outcomes)
     }
 
     // MARK: Waiting
 
-    private func wait(_ outcomes: [Outcome]) {
-        guard !isWatching else { return }
-        isWatching = true
+    private func wait() {
+        guard deadlineTimer == nil else { return }
         shard.metrics.waitingFetchCount += 1
-        deadlineTimer = shard.schedule(at: deadline) { [self] in lookAgain() }
-        var partitions = Array(repeating: [(PartitionID, Offset)](), count: shard.node.shardCount)
-        for (address, outcome) in zip(addresses, outcomes) {
-            guard let id = address.id, case .success(let read) = outcome else { continue }
-            partitions[shard.shard(of: id)].append((id, readsCommitted ? read.lastStableOffset : read.highWatermark))
-        }
-        let home = shard.index
-        let readsCommitted = readsCommitted
-        for (target, watched) in partitions.enumerated() where !watched.isEmpty {
-            let carried = LoopConfined(self, home: home)
-            shard.ask(
-                target,
-                { shard, reply in
-                    reply(
-                        shard.watch(watched, readsCommitted: readsCommitted) {
-                            shard.ask(home, { origin, done in done(carried.value(on: origin).lookAgain()) }) {
-                                (_: Void) in
-                            }
-                        })
-                },
-                then: { [self] watch in watchSet(watch, on: target, of: watched.map(\.0)) })
-        }
+        deadlineTimer = shard.schedule(at: deadline) { [self] in read() }
     }
 
-    private func watchSet(_ watch: UInt64, on target: Int, of partitions: [PartitionID]) {
-        watches.append((target, watch, partitions))
-        if isDone { unwatch() }
-    }
-
-    /// Reads again because records have arrived or the deadline has passed.
-    private func lookAgain() {
-        guard !isDone else { return }
-        if isReading { mustLookAgain = true } else { read() }
-    }
-
-    private func unwatch() {
-        for (target, watch, partitions) in watches {
-            shard.ask(target, { shard, done in done(shard.unwatch(watch, partitions)) }) { (_: Void) in }
+    private func endWatches() {
+        for part in parts {
+            unwatch(part.report?.watch, of: part.places.compactMap { addresses[$0].id }, on: part.shard)
         }
-        watches = []
+        parts = []
+    }
+
+    /// The owner is not woken for this. It learns of it with the next work for it, usually the client's next fetch.
+    private func unwatch(_ watch: UInt64?, of partitions: @autoclosure () -> [PartitionID], on owner: Int) {
+        guard let watch else { return }
+        let partitions = partitions()
+        shard.tell(owner, isUrgent: false) { $0.unwatch(watch, partitions) }
     }
 
     // MARK: Answering
 
     private func finish(_ outcomes: [Outcome]) {
         isDone = true
-        if isWatching { shard.metrics.waitingFetchCount -= 1 }
-        if let deadlineTimer { shard.cancel(deadlineTimer) }
-        unwatch()
+        if let deadlineTimer {
+            shard.metrics.waitingFetchCount -= 1
+            shard.cancel(deadlineTimer)
+        }
+        endWatches()
         guard context.connection.isOpen else { return }
         var answer = FetchAnswer(byteCountMax: byteCountMax)
         for (place, outcome) in outcomes.enumerated() {
@@ -334,109 +312,10 @@ private struct FetchAnswer {
     }
 }
 
-// MARK: On the partitions' shard
-
-extension BrokerShard {
-    /// Reads the partitions in order until `byteCountMax` is used up. The remaining ones report only their offsets.
-    func readAll(
-        _ asked: [(ResolvedPartition, FetchTarget)], for reader: RecordReader, byteCountMax: Int,
-        reply: @escaping ([Result<PartitionRead, ReadFailure>]) -> Void
-    ) {
-        var outcomes: [Result<PartitionRead, ReadFailure>] = []
-        outcomes.reserveCapacity(asked.count)
-        readNext(asked, for: reader, byteCountLeft: byteCountMax, isFirst: true, outcomes, reply: reply)
-    }
-
-    private func readNext(
-        _ asked: [(ResolvedPartition, FetchTarget)], for reader: RecordReader, byteCountLeft: Int, isFirst: Bool,
-        _ outcomes: [Result<PartitionRead, ReadFailure>],
-        reply: @escaping ([Result<PartitionRead, ReadFailure>]) -> Void
-    ) {
-        var outcomes = outcomes
-        var byteCountLeft = byteCountLeft
-        var isFirst = isFirst
-        while outcomes.count < asked.count {
-            let (address, target) = asked[outcomes.count]
-            guard case .known(let id) = address else {
-                outcomes.append(.failure(ReadFailure(address)))
-                continue
-            }
-            guard let partition = partitions[id] else {
-                // The partition exists, but this broker no longer has a replica of it.
-                outcomes.append(.failure(.notLeader))
-                continue
-            }
-            var immediate: Result<PartitionRead, ReadFailure>?
-            var isImmediate = true
-            read(
-                partition, target, for: reader, byteCountMax: min(target.byteCountMax, byteCountLeft),
-                minOneBatch: isFirst
-            ) { [self] outcome in
-                if isImmediate {
-                    immediate = outcome
-                } else {
-                    // The read had to wait for the device, so resume the loop from here.
-                    let found = outcome.recordByteCount
-                    readNext(
-                        asked, for: reader, byteCountLeft: max(0, byteCountLeft - found),
-                        isFirst: isFirst && found == 0, outcomes + [outcome], reply: reply)
-                }
-            }
-            isImmediate = false
-            guard let outcome = immediate else { return }
-            byteCountLeft = max(0, byteCountLeft - outcome.recordByteCount)
-            isFirst = isFirst && outcome.recordByteCount == 0
-            outcomes.append(outcome)
-        }
-        reply(outcomes)
-    }
-
-    /// Calls `wake` at least once when a partition's high watermark rises above the given offset. With `readsCommitted`
-    /// it watches the last stable offset instead.
-    func watch(
-        _ watched: [(PartitionID, Offset)], readsCommitted: Bool = false, wake: @escaping () -> Void
-    ) -> UInt64 {
-        let watch = nextWatch()
-        for (id, seen) in watched {
-            guard let partition = partitions[id] else {
-                wake()
-                continue
-            }
-            partition.watch(watch, readsCommitted: readsCommitted, wake: wake)
-            let reached = readsCommitted ? partition.lastStableOffset : partition.highWatermark
-            if reached > seen { wake() } else { markAwaited(partition) }
-        }
-        return watch
-    }
-
-    func unwatch(_ watch: UInt64, _ watched: [PartitionID]) {
-        for id in watched { partitions[id]?.unwatch(watch) }
-    }
-}
-
 extension FetchResponse.AbortedTransaction {
     fileprivate init(_ aborted: AbortedTransaction) {
         self.init()
         producerID = aborted.producerID.rawValue
         firstOffset = aborted.firstOffset.rawValue
-    }
-}
-
-extension ReadFailure {
-    /// The failure for a partition that could not be resolved.
-    fileprivate init(_ address: ResolvedPartition) {
-        switch address {
-        case .known(let id): preconditionFailure("partition \(id) can be read")
-        case .unknownPartition: self = .unknownPartition
-        case .unknownTopicID: self = .unknownTopicID
-        case .refused(let code): self = .unauthorized(code)
-        }
-    }
-}
-
-extension Result where Success == PartitionRead, Failure == ReadFailure {
-    fileprivate var recordByteCount: Int {
-        if case .success(let read) = self { return read.records.byteCount }
-        return 0
     }
 }

@@ -22,6 +22,7 @@ enum RejectReason: String, CaseIterable, Sendable {
 extension BrokerShard {
     /// Handles one request frame. The response goes to `slot` of the connection, now or later.
     func serve(_ frame: SharedBytes, on connection: KafkaConnection, slot: UInt64) {
+        if serveByRoute(frame, on: connection, slot: slot) { return }
         var reader = ByteReader(frame)
         do {
             switch try IncomingRequest(decoding: &reader) {

@@ -67,6 +67,9 @@ package final class KafkaConnection: FrameHandler {
     /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?
     var decisions = AccessDecisions()
+    /// Valid while `routeGeneration` is that of the shard.
+    var routes: [ProduceRoute] = []
+    var routeGeneration: UInt64 = 0
     /// The client's identity, as far as it has been authenticated.
     private(set) var client = ClientIdentity(host: "", listener: "")
     var login: Login
@@ -181,7 +184,7 @@ package final class KafkaConnection: FrameHandler {
         login.succeed(until: milliseconds.map { shard.now.advanced(byMilliseconds: $0) })
         (client.principal, client.proof) = (principal, .sasl(mechanism))
         if let loginTimer { shard.cancel(loginTimer) }
-        (loginTimer, rates) = (nil, nil)
+        (loginTimer, rates, routes) = (nil, nil, [])
         shard.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
     }

@@ -100,22 +100,14 @@ final class UsageReporter {
 }
 
 extension BrokerShard {
-    /// How long to wait for the leader's answer. The report may have been stored even if none comes.
-    private static let usageAnswerMilliseconds: Int64 = 6_000
-
     /// Sends a report to the leader of `__usage`.
     ///
     /// - Parameter reply: Told whether every in-sync replica has the report.
     fileprivate func appendUsage(_ report: SharedBytes, reply: @escaping (Bool) -> Void) {
-        guard let id = resolve(InternalTopic.usage.name, 0).id, let leader = image.partition(id)?.leader else {
-            return reply(false)
-        }
-        guard leader != node.id else { return appendInternal([report], keyed: "\(node.id)", to: .usage, reply: reply) }
-        guard let calls = peerCalls, let endpoint = image.broker(leader)?.rpc else { return reply(false) }
         let request = Replicas.AppendUsageRequest.with { ($0.broker, $0.report) = (node.id, report) }
-        calls.call(
-            leader, at: endpoint, Replicas.appendUsage, request, withinMilliseconds: Self.usageAnswerMilliseconds
-        ) { reply((try? $0.get())?.isStored ?? false) }
+        appendAtLeader(
+            [report], keyed: "\(node.id)", to: .usage, by: Replicas.appendUsage, request, isStored: \.isStored,
+            reply: reply)
     }
 
     /// The leader's end of `Replicas.appendUsage`.

@@ -29,7 +29,8 @@ struct ShardMetrics: Sendable {
     private(set) var throttledCounts = [UInt64](repeating: 0, count: QuotaKey.allCases.count)
     private(set) var throttledNanoseconds = [Int64](repeating: 0, count: QuotaKey.allCases.count)
     private(set) var synchronizeLatency = Histograms(count: 1)
-    private(set) var failedSynchronizeCount: UInt64 = 0
+    var failedSynchronizeCount: UInt64 = 0
+    var journalWriteCount: UInt64 = 0
     private(set) var retentionByteCount: UInt64 = 0
     private(set) var retentionSegmentCount: UInt64 = 0
     var recoveryNanoseconds: Int64 = 0
@@ -63,10 +64,7 @@ struct ShardMetrics: Sendable {
         loginCounts[mechanism, default: [:]][refusal, default: 0] += 1
     }
 
-    mutating func synchronized(afterNanoseconds nanoseconds: Int64, failed: Bool) {
-        synchronizeLatency.observe(nanoseconds, in: 0)
-        if failed { failedSynchronizeCount += 1 }
-    }
+    mutating func synchronized(afterNanoseconds nanoseconds: Int64) { synchronizeLatency.observe(nanoseconds, in: 0) }
 
     mutating func removed(_ decision: RetentionDecision) {
         retentionByteCount += UInt64(decision.byteCount)

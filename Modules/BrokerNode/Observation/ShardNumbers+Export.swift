@@ -103,6 +103,7 @@ extension ShardNumbers {
         let latency = metrics.synchronizeLatency[0]
         set.add(
             bucketCounts: latency.counts, sumNanoseconds: latency.sumNanoseconds, to: MetricCatalogue.syncDuration)
+        set.add(Int64(metrics.journalWriteCount), to: MetricCatalogue.journalWrites)
         set.add(Int64(metrics.failedSynchronizeCount), to: MetricCatalogue.failedSyncs)
         let read = [
             ("cached", metrics.readCachedByteCount), ("sendfile", metrics.readSendfileByteCount),

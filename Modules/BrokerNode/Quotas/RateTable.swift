@@ -102,6 +102,7 @@ extension BrokerShard {
     /// Applies changed quotas to the muted connections. The others pick them up with their next request.
     func quotasChanged() {
         quotaGeneration += 1
+        routeGeneration += 1
         hasQuotas = image.quotas().contains { $0.entity.address == nil }
         limitTenants()
         for connection in mutedConnections.values { connection.reviewMute() }

@@ -113,7 +113,7 @@ extension BrokerShard {
             { shard, reply in
                 // Validation was turned on a moment ago. The next attempt is refused with the reason.
                 guard shard.partitions[id]?.settings.schemas == nil else { return reply(.failure(.notLeader)) }
-                shard.appendProduced(records, reply: reply)
+                shard.appendProduced(records, reply: .callback(reply))
             }
         ) { (result: Result<ProducedBatch, ProduceFailure>) in
             guard case .failure(let failure) = result else { return done(nil) }

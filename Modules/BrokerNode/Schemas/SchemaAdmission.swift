@@ -18,7 +18,7 @@ final class SchemaAdmission {
         let records: ProducedRecords
         let partition: Partition
         let terms: AppendTerms
-        let reply: BrokerShard.ProduceReply
+        let reply: ProduceReply
     }
 
     /// The most uncompressed bytes whose tags the shard compares itself.
@@ -38,7 +38,7 @@ final class SchemaAdmission {
 
     func admit(
         _ batch: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
-        reply: @escaping BrokerShard.ProduceReply
+        reply: ProduceReply
     ) {
         let arrival = Arrival(batch: batch, records: records, partition: partition, terms: terms, reply: reply)
         // The log answers a retry with the offsets of the first attempt, whatever the registry says by now.

@@ -159,27 +159,18 @@ final class AuditWriter {
 }
 
 extension BrokerShard {
-    /// How long to wait for the leader's answer. The records may have been stored even if none comes.
-    private static let auditAnswerMilliseconds: Int64 = 6_000
-
     /// Sends records to the leader of `__audit`, and creates the topic if it does not exist.
     ///
     /// - Parameter reply: Told whether every in-sync replica has the records.
     fileprivate func appendAudit(_ records: [SharedBytes], of writer: String, reply: @escaping (Bool) -> Void) {
         guard isRegistered else { return reply(false) }
-        guard let id = resolve(InternalTopic.audit.name, 0).id, let leader = image.partition(id)?.leader else {
+        guard resolve(InternalTopic.audit.name, 0).id != nil else {
             // The caller's retry will find the new topic.
             return command(EnsureInternalTopic(.audit)) { _ in reply(false) }
         }
-        guard leader != node.id else { return appendInternal(records, keyed: writer, to: .audit, reply: reply) }
-        guard let calls = peerCalls, let endpoint = image.broker(leader)?.rpc else { return reply(false) }
-        var request = Replicas.KeepAuditRequest()
-        (request.writer, request.records) = (writer, records)
-        calls.call(
-            leader, at: endpoint, Replicas.keepAudit, request, withinMilliseconds: Self.auditAnswerMilliseconds
-        ) { result in
-            reply((try? result.get())?.isKept ?? false)
-        }
+        let request = Replicas.KeepAuditRequest.with { ($0.writer, $0.records) = (writer, records) }
+        appendAtLeader(
+            records, keyed: writer, to: .audit, by: Replicas.keepAudit, request, isStored: \.isKept, reply: reply)
     }
 }
 

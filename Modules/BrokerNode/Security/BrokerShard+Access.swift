@@ -32,6 +32,7 @@ extension BrokerShard {
     func securityChanged() {
         authorizer?.image = image.security
         securityGeneration += 1
+        routeGeneration += 1
         reviewLogins()
     }
 }

@@ -44,7 +44,7 @@ extension BrokerShard {
     /// Appends a transactional batch. The first one of a transaction waits until the coordinator has confirmed it.
     func appendTransactional(
         _ valid: ValidatedBatch, _ records: ProducedRecords, in partition: Partition, _ terms: AppendTerms,
-        reply: @escaping ProduceReply
+        reply: ProduceReply
     ) {
         let header = valid.header
         guard !header.isControl else { return reply(.failure(.controlBatch)) }
@@ -136,12 +136,13 @@ extension BrokerShard {
         }
         let terms = AppendTerms(acks: .all, deadline: now.advanced(byMilliseconds: Self.markerMilliseconds))
         if !partition.hasStaged { markDirty(partition) }
-        partition.append(marker, terms, at: wallClock) { result in
+        let written = ProduceReply.callback { result in
             if case .success = result {
                 coordinatorDriver?.transactionEnded(marker.producerID, committed: marker.committed)
             }
             reply(result.map { _ in })
         }
+        partition.append(marker, terms, at: wallClock, reply: written)
     }
 }
 

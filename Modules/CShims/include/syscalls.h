@@ -17,6 +17,10 @@ int64_t myelin_cached_page_count(int descriptor, uint64_t position, uint64_t cou
 /// it.
 int myelin_allocate(int descriptor, int64_t position, int64_t count);
 
+/// Opens a file so that each write is durable when it returns. The writes bypass the page cache if the file system
+/// allows that.
+int myelin_open_direct(int directory, const char *path);
+
 /// A non-blocking, close-on-exec eventfd.
 int myelin_eventfd(void);
 

@@ -29,6 +29,8 @@ unsigned myelin_ring_capacity(const struct myelin_ring *ring);
 /// Each queues one operation and returns false when the submission queue is full.
 bool myelin_ring_push_read(
     struct myelin_ring *ring, int descriptor, void *target, uint32_t count, int64_t position, uint64_t token);
+bool myelin_ring_push_write(
+    struct myelin_ring *ring, int descriptor, const void *source, uint32_t count, int64_t position, uint64_t token);
 bool myelin_ring_push_fdatasync(struct myelin_ring *ring, int descriptor, uint64_t token);
 /// Asks for the cancellation of everything in flight.
 bool myelin_ring_push_cancel_all(struct myelin_ring *ring, uint64_t token);

@@ -106,6 +106,10 @@ extension PartitionLog {
             removeCleaned(cleaned, on: disk)
             return false
         }
+        do throws(LogFault) { try leaveJournal(on: disk) } catch {
+            removeCleaned(cleaned, on: disk)
+            throw error
+        }
         checkpoint.isClean = false
         checkpoint.exchangeCount = exchangeCount + 1
         let log = path(LogFiles.name(cleaned.baseOffset, LogFiles.log))

@@ -131,6 +131,12 @@ public protocol Disk: AnyObject {
     // Submitted operations.
     /// - Precondition: at most one synchronize of a file is in flight.
     func submitSynchronize(_ file: FileID, ticket: DiskTicket)
+    /// Writes `pieces` and makes them durable, which completes as `.synchronized`. It counts as a synchronize of the
+    /// file, and bypasses the page cache where it can.
+    /// - Precondition: `position` and the total size are multiples of 4,096.
+    func submitDurableWrite(
+        _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
+    ) throws(DiskFault)
     /// An asynchronous `read`. Fails with EAGAIN if the reads in flight already use the disk's memory budget.
     func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket)
     /// Removes a file, or a directory with all that is in it, off this thread. Fails with ENOENT when it is absent.
@@ -148,4 +154,18 @@ public protocol Disk: AnyObject {
     func isCached(_ file: FileID, at position: Int64, count: Int) -> Bool
     /// Which mechanism this is, for logs and metrics: `io_uring`, `threads`, `simulated`.
     var mechanism: String { get }
+}
+
+extension Disk {
+    public func submitDurableWrite(
+        _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
+    ) throws(DiskFault) {
+        try write(pieces, to: file, at: position)
+        submitSynchronize(file, ticket: ticket)
+    }
+}
+
+enum DiskBlock {
+    /// The alignment of position, size and memory that direct writes need on all common devices.
+    static let byteCount = 4096
 }

@@ -18,6 +18,8 @@ public final class FileDisk: Disk {
     /// Removes files on its own thread. Unlinking gibibytes takes milliseconds, and io_uring would use a thread too.
     private let remover: WorkerPool
     private var files: [FileID: OpenFile] = [:]
+    /// A second descriptor, opened for direct and synchronous writes, of each file that has had a durable write.
+    private var directFiles: [FileID: OpenFile] = [:]
     private var lastID: Int32 = 0
     private var synchronizing: Set<FileID> = []
     private var finished: [Finished] = []
@@ -106,6 +108,7 @@ public final class FileDisk: Disk {
 
     public func close(_ file: FileID) {
         precondition(files.removeValue(forKey: file) != nil, "file \(file.rawValue) is not open")
+        directFiles[file] = nil
     }
 
     public func size(of file: FileID) throws(DiskFault) -> Int64 {
@@ -187,6 +190,24 @@ public final class FileDisk: Disk {
         engine.submit(Submission(ticket: ticket, work: .synchronize(opened(file))))
     }
 
+    public func submitDurableWrite(
+        _ pieces: [SharedBytes], to file: FileID, at position: Int64, ticket: DiskTicket
+    ) throws(DiskFault) {
+        let direct = try openedDirectly(opened(file))
+        precondition(synchronizing.insert(file).inserted, "two synchronizes of file \(file.rawValue) in flight")
+        let bytes = ReadBuffer.joined(pieces, alignment: DiskBlock.byteCount)
+        engine.submit(Submission(ticket: ticket, work: .durableWrite(direct, position: position, bytes: bytes)))
+    }
+
+    private func openedDirectly(_ file: OpenFile) throws(DiskFault) -> OpenFile {
+        if let direct = directFiles[file.id] { return direct }
+        let descriptor = unsafe myelin_open_direct(root.descriptor, file.path)
+        guard descriptor >= 0 else { throw DiskFault(.open, target: file.path, errno: -descriptor) }
+        let direct = OpenFile(id: file.id, descriptor: descriptor, path: file.path)
+        directFiles[file.id] = direct
+        return direct
+    }
+
     public func submitRead(_ file: FileID, at position: Int64, count: Int, ticket: DiskTicket) {
         let file = opened(file)
         let isRefused = readByteCount > 0 && count > Self.readByteCountMax - readByteCount
@@ -214,7 +235,7 @@ public final class FileDisk: Disk {
         remover.takeFinished(into: &finished)
         for one in finished {
             switch one.submission.work {
-            case .synchronize(let file): synchronizing.remove(file.id)
+            case .synchronize(let file), .durableWrite(let file, _, _): synchronizing.remove(file.id)
             case .read(_, _, let buffer): readByteCount -= buffer.count
             case .remove: break
             }

@@ -8,13 +8,25 @@ import Primitives
     let base: UnsafeMutableRawPointer
     let count: Int
 
-    init(count: Int) {
+    init(count: Int, alignment: Int = 16) {
         precondition(count >= 0, "a read of \(count) bytes")
-        unsafe base = UnsafeMutableRawPointer.allocate(byteCount: max(1, count), alignment: 16)
+        unsafe base = UnsafeMutableRawPointer.allocate(byteCount: max(1, count), alignment: alignment)
         self.count = count
     }
 
     deinit { unsafe base.deallocate() }
+
+    /// A copy of `pieces` in one run of memory that begins at a multiple of `alignment`.
+    static func joined(_ pieces: [SharedBytes], alignment: Int) -> SharedBytes {
+        let buffer = ReadBuffer(count: pieces.reduce(0) { $0 + $1.count }, alignment: alignment)
+        var filled = 0
+        for piece in pieces {
+            let target = unsafe UnsafeMutableRawBufferPointer(start: buffer.base + filled, count: piece.count)
+            unsafe piece.withUnsafeBytes { unsafe target.copyMemory(from: $0) }
+            filled += piece.count
+        }
+        return buffer.shared(count: filled)
+    }
 
     /// The first `count` bytes, which must already be written and must not change again.
     func shared(count: Int) -> SharedBytes {

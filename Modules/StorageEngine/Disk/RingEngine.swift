@@ -113,6 +113,11 @@ import Primitives
         switch slot.submission.work {
         case .synchronize(let file):
             return unsafe myelin_ring_push_fdatasync(ring, file.descriptor, token)
+        case .durableWrite(let file, let position, let bytes):
+            // The kernel reads `bytes`, which `slots` holds until the completion.
+            return unsafe bytes.withUnsafeBytes {
+                unsafe myelin_ring_push_write(ring, file.descriptor, $0.baseAddress, UInt32($0.count), position, token)
+            }
         case .read(let file, let position, let buffer):
             // The kernel writes into `buffer`, which `slots` holds until the completion; an operation's length is 32
             // bits.
@@ -164,6 +169,10 @@ import Primitives
         switch slot.submission.work {
         case .synchronize(let file):
             outcome = result < 0 ? .failed(SystemCalls.synchronizeFault(file, errno: -result)) : .synchronized
+        case .durableWrite(let file, _, let bytes):
+            // A direct write is cut short only when the file cannot grow.
+            let fault = DiskFault(.write, target: file.path, errno: result < 0 ? -result : ENOSPC)
+            outcome = result == bytes.count ? .synchronized : .failed(fault)
         case .read(_, _, let buffer) where result >= 0:
             slot.done += Int(result)
             // A signal can cause a short read. Only a read of zero bytes means the end of the file.
@@ -182,7 +191,7 @@ import Primitives
     // MARK: Closing
 
     /// Cancels the operations in flight and waits for them. The buffers of any that do not finish in time are leaked on
-    /// purpose, because the kernel may still write to them.
+    /// purpose, because the kernel may still use them.
     private func drain() {
         guard inFlightCount > 0 else { return }
         _ = handOver()
@@ -194,8 +203,11 @@ import Primitives
                 if let index = Int(exactly: completion.token) { _ = release(index) }
             }
         }
-        for case .read(_, _, let buffer)? in slots.map({ $0?.submission.work }) {
-            _ = unsafe Unmanaged.passRetained(buffer)
-        }
+        if inFlightCount > 0 { _ = unsafe Unmanaged.passRetained(Leaked(slots)) }
+    }
+
+    private final class Leaked {
+        let slots: [Slot?]
+        init(_ slots: [Slot?]) { self.slots = slots }
     }
 }

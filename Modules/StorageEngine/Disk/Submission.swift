@@ -6,6 +6,8 @@ import Primitives
 struct Submission: Sendable {
     enum Work: Sendable {
         case synchronize(OpenFile)
+        /// The file is open for synchronous writes.
+        case durableWrite(OpenFile, position: Int64, bytes: SharedBytes)
         case read(OpenFile, position: Int64, buffer: ReadBuffer)
         /// `root` is the directory that `path` starts from.
         case remove(String, root: OpenFile)
@@ -15,7 +17,10 @@ struct Submission: Sendable {
     let work: Work
 
     func synchronizes(_ id: FileID) -> Bool {
-        if case .synchronize(let file) = work { file.id == id } else { false }
+        switch work {
+        case .synchronize(let file), .durableWrite(let file, _, _): file.id == id
+        case .read, .remove: false
+        }
     }
 
     /// Does the work on this thread.
@@ -24,6 +29,9 @@ struct Submission: Sendable {
             switch work {
             case .synchronize(let file):
                 try SystemCalls.synchronize(file)
+                return .synchronized
+            case .durableWrite(let file, let position, let bytes):
+                try SystemCalls.write([bytes], to: file, at: position)
                 return .synchronized
             case .read(let file, let position, let buffer):
                 return .read(try SystemCalls.read(file, at: position, into: buffer))

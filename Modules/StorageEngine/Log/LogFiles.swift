@@ -25,7 +25,7 @@ enum LogFiles {
 
     /// Whether the log creates files with this name. Other files in the folder belong to the log's owner.
     static func areOfLog(_ name: String) -> Bool {
-        [partitionMetadata, leaderEpochs, checkpoint].contains(name)
+        [partitionMetadata, leaderEpochs, checkpoint].contains(name) || isKey(name)
             || (ofSegment + [deleted, temporary, cleaned, swap]).contains { name.hasSuffix($0) }
     }
 
@@ -34,6 +34,11 @@ enum LogFiles {
         let digits = String(offset.rawValue)
         return String(repeating: "0", count: 20 - digits.count) + digits + suffix
     }
+
+    /// The name of the empty file that makes the journal's entries with this key valid.
+    static func name(ofKey key: UInt64) -> String { "journal.\(String(key, radix: 16)).key" }
+
+    static func isKey(_ name: String) -> Bool { name.hasPrefix("journal.") && name.hasSuffix(".key") }
 
     /// The name of the swap file for a numbered exchange: `<base>.<number>.swap`.
     static func swapName(_ base: Offset, exchange: Int64) -> String { name(base, ".\(exchange)\(swap)") }

@@ -63,10 +63,12 @@ extension PartitionLog {
         guard topic == partition.topic else { throw .foreignPartition(expected: partition, found: topic) }
     }
 
-    /// Removes the files of interrupted replacements and queues the `.deleted` files for deletion.
+    /// Removes old keys and the files of interrupted replacements, and queues the `.deleted` files for deletion.
     private mutating func clearAway(_ names: [String], at now: Timestamp, on disk: any Disk) throws(DiskFault) {
         for name in names {
-            if name.hasSuffix(LogFiles.temporary) || name.hasSuffix(LogFiles.cleaned) { try disk.remove(path(name)) }
+            if name.hasSuffix(LogFiles.temporary) || name.hasSuffix(LogFiles.cleaned) || LogFiles.isKey(name) {
+                try disk.remove(path(name))
+            }
             if name.hasSuffix(LogFiles.deleted) { removedFiles.append(RemovedFile(path: path(name), since: now)) }
         }
     }

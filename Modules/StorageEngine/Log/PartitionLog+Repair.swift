@@ -45,6 +45,7 @@ extension PartitionLog {
         let left = damage.after(bytes.count, next: last.nextOffset, isEnd: isEnd)
         do throws(LogFault) {
             try settle(on: disk)
+            try leaveJournal(on: disk)
             try overwrite(damage, with: bytes, inSegment: number, isWhole: left == nil, on: disk)
         } catch { throw .log(error) }
         if isEnd {

@@ -4,13 +4,14 @@ extension PartitionLog {
     /// Whether written records are not yet durable and nothing is in flight for them.
     public var needsSynchronize: Bool {
         guard case .open = state, synchronizing == nil else { return false }
-        return !segments[firstUnsettled].isDurable
+        let number = firstUnsettled
+        return number < segments.count - 1 || segments[number].safeByteCount < segments[number].byteCount
     }
 
-    /// Bytes that the next synchronize has to make durable.
+    /// Bytes that the next synchronize of a file has to write.
     public var unsynchronizedByteCount: Int64 {
-        let segment = segments[firstUnsettled]
-        return segment.byteCount - segment.durableByteCount
+        let number = firstUnsettled
+        return segments[number].byteCount - segments[number].durableByteCount
     }
 
     /// Submits a synchronize of the oldest file with bytes that are not durable.
@@ -21,8 +22,8 @@ extension PartitionLog {
     ///   roll the closed file goes first, so call again after each completion.
     /// - Throws: `.disk` if nothing was started and the call can be retried; `.failed` if the log is out of service.
     public mutating func beginSynchronize(on disk: any Disk, ticket: DiskTicket) throws(LogFault) -> Bool {
-        guard needsSynchronize else { return false }
         let number = firstUnsettled
+        guard case .open = state, synchronizing == nil, !segments[number].isDurable else { return false }
         guard let file = segments[number].file else { preconditionFailure("a segment with unsynced bytes has no file") }
         if !segments[number].nameIsDurable { try makeNamesDurable(on: disk) }
         synchronizing = Synchronizing(
@@ -34,24 +35,29 @@ extension PartitionLog {
 
     /// Handles the completion of the synchronize submitted with `ticket`. A fault fails the log until it is reopened.
     ///
-    /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed.
+    /// A failed synchronize is never retried: the system forgets which bytes it lost, so a second call would succeed. A
+    /// failed write of the journal loses nothing, and the log then needs a synchronize again.
     public mutating func synchronizeCompleted(_ ticket: DiskTicket, fault: DiskFault?) {
         guard let done = synchronizing, done.ticket == ticket else { return }
         synchronizing = nil
         guard case .open = state else { return }
         if let fault {
-            state = .failed(fault)
+            if !done.isJournaled { state = .failed(fault) }
             return
         }
         guard let number = segments.firstIndex(where: { $0.baseOffset == done.segment }) else { return }
         // Compaction may have made the segment smaller meanwhile.
         let covered = min(done.byteCount, segments[number].byteCount)
-        segments[number].durableByteCount = max(segments[number].durableByteCount, covered)
+        if done.isJournaled {
+            segments[number].journaledByteCount = covered
+        } else {
+            segments[number].durableByteCount = max(segments[number].durableByteCount, covered)
+        }
         durableOffset = max(durableOffset, done.offset)
     }
 
     /// The index of the first of the trailing segments that are not yet durable; the last segment if all are durable.
-    private var firstUnsettled: Int {
+    var firstUnsettled: Int {
         var number = segments.count - 1
         while number > 0, !segments[number - 1].isDurable { number -= 1 }
         return number
@@ -96,6 +102,11 @@ extension PartitionLog {
         try checkInService()
         var unwanted = WrittenBatches?.none
         try flushStaged(on: disk, keeping: &unwanted)
+        try synchronizeWritten(on: disk)
+    }
+
+    /// Waits until all written records are durable in their files.
+    mutating func synchronizeWritten(on disk: any Disk) throws(LogFault) {
         if segments.contains(where: { !$0.nameIsDurable }) { try makeNamesDurable(on: disk) }
         do throws(DiskFault) {
             for number in firstUnsettled..<segments.count {

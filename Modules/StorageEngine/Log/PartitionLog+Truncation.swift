@@ -16,6 +16,7 @@ extension PartitionLog {
         precondition(offset >= logStartOffset, "truncation to \(offset) before the log start \(logStartOffset)")
         guard offset < logEndOffset else { return }
         try settle(on: disk)
+        try leaveJournal(on: disk)
         let keep = segmentNumber(holding: offset)
         let dropped = Array(segments[(keep + 1)...])
         do throws(DiskFault) { try openCheckedFile(ofSegment: keep, on: disk) } catch { throw .disk(error) }
@@ -67,6 +68,7 @@ extension PartitionLog {
         else {
             return
         }
+        try leaveJournal(on: disk)
         let before = self
         do throws(LogFault) { try beginAgain(at: offset, on: disk) } catch {
             guard case .disk(let fault) = error else { throw error }
@@ -226,6 +228,8 @@ extension PartitionLog {
         // The log never held a record, so neither it nor its folder needs to survive a crash.
         guard folderIsDurable || logEndOffset > .zero else { return }
         try settle(on: disk)
+        // The key does no harm if it stays, and the next start removes it.
+        if let key = journalKey.take() { try? disk.remove(path(LogFiles.name(ofKey: key))) }
         let isNews = writtenOffset != checkpointOffset || committedOffset > checkpointCommittedOffset
         guard isNews || checkpointIsClean != isWhole else { return }
         try writeCheckpointNow(isClean: isWhole, on: disk)

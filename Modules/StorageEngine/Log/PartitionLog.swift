@@ -18,7 +18,7 @@ public struct PartitionLog: Sendable {
     public internal(set) var logStartOffset: Offset = .zero
     /// The offset of the next record to be appended, counting staged records.
     public internal(set) var logEndOffset: Offset = .zero
-    /// All records below this offset are on stable storage.
+    /// All records below this offset are on stable storage, in their segments or in the `Journal`.
     public internal(set) var durableOffset: Offset = .zero
     /// All records below this offset are committed, as reported by the log's owner. Checkpoints store it as the
     /// starting point for the high watermark after a restart.
@@ -35,7 +35,7 @@ public struct PartitionLog: Sendable {
     var segments: [Segment] = [] {
         // `writtenOffset` is stored, not computed: shards read it several times per round, and a method call from
         // another module copies the whole log.
-        didSet { writtenOffset = segments.last?.nextOffset ?? .zero }
+        didSet { writtenOffset = segments.isEmpty ? .zero : segments[segments.count - 1].nextOffset }
     }
     var producers = ProducerStates()
     /// From this offset on, producers and aborted transactions may be missing because damaged batches were skipped. Nil
@@ -48,6 +48,10 @@ public struct PartitionLog: Sendable {
     var staging = Staging()
     var recent = RecentPositions()
     var synchronizing: Synchronizing?
+    /// The number in the name of the folder's key file; nil while the journal has no valid entry of this log.
+    var journalKey: UInt64?
+    /// See `journalPosition`.
+    var journalStart: Int64 = 0
     /// Whether the folder's name and its topic id are on stable storage. No record is durable before they are.
     var folderIsDurable = false
     /// The size of the latest space reservation. It grows while the partition is busy.
@@ -91,6 +95,8 @@ public struct PartitionLog: Sendable {
         let segment: Offset
         var byteCount: Int64
         var offset: Offset
+        /// Whether the write in flight goes to the journal, and not to the segment's file.
+        var isJournaled = false
     }
 
     /// Opens the folder, creating it if absent, and recovers from a crash if necessary.

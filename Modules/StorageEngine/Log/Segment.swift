@@ -12,8 +12,10 @@ struct Segment: Sendable {
     var byteCount: Int64 = 0
     /// The length of the file, including reserved space.
     var reservedByteCount: Int64 = 0
-    /// Bytes known to be on stable storage.
+    /// Bytes of the file that are known to be on stable storage.
     var durableByteCount: Int64 = 0
+    /// Bytes that a replay of the journal would restore, together with the durable ones.
+    var journaledByteCount: Int64 = 0
     /// Bytes that need no check before a reader gets them.
     var verified = VerifiedRanges()
     /// Whether the file's directory entry is on stable storage.
@@ -49,6 +51,8 @@ struct Segment: Sendable {
     }
 
     var isDurable: Bool { durableByteCount >= byteCount }
+    /// Bytes that survive a power cut, in the file or in the journal.
+    var safeByteCount: Int64 { max(durableByteCount, journaledByteCount) }
 
     /// Whether a header's offsets lie in this segment. A garbled header can hold any value, so the check avoids
     /// additions that could overflow.

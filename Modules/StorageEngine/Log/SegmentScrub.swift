@@ -117,12 +117,12 @@ extension PartitionLog {
     ///
     /// The scrub loads bytes from the device into the page cache, so readers verify the segment until it is done.
     public mutating func beginScrub(after segment: Offset?) -> SegmentScrub? {
-        let next = segments.firstIndex { $0.durableByteCount > 0 && $0.baseOffset > segment ?? Offset(-1) }
+        let next = segments.firstIndex { $0.safeByteCount > 0 && $0.baseOffset > segment ?? Offset(-1) }
         guard let next else { return nil }
         segments[next].verified = VerifiedRanges()
         let found = segments[next]
         return SegmentScrub(
-            next, of: self, byteCount: found.durableByteCount,
+            next, of: self, byteCount: found.safeByteCount,
             nextOffset: found.isDurable ? found.nextOffset : durableOffset)
     }
 

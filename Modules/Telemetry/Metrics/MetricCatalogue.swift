@@ -132,7 +132,10 @@ public enum MetricCatalogue {
         help: "Bytes in folders that belong to no partition any more (.stray) and wait for an operator.")
     public static let syncDuration = Metric(
         "myelin_disk_sync_duration_seconds", .histogram, .seconds,
-        help: "Time of one fdatasync, and with _count how many.")
+        help: "Time of one fdatasync or journal write, and with _count how many.")
+    public static let journalWrites = Metric(
+        "myelin_journal_writes_total", .counter,
+        help: "Durable writes of the journals. Each stands in for the syncs of one or more partitions.")
     public static let failedSyncs = Metric(
         "myelin_disk_sync_failures_total", .counter, help: "Syncs that failed; each takes its log directory offline.")
     public static let appendedBytes = Metric(
@@ -342,7 +345,7 @@ public enum MetricCatalogue {
         producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
         fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
         logDirectoryFreeBytes, logDirectoryStrayBytes,
-        syncDuration, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,
+        syncDuration, journalWrites, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,
         recoveryScannedBytes, recoveryCutBytes, damagedRanges, damagesFound, damagesMended, mendedBytes,
         failedRepairs, scrubbedBytes, scrubPendingBytes, scrubAge, scrubFaults, retentionBytes, retentionSegments,
         dirtyBytes, cleanerPasses, cleanerReadBytes, cleanerWrittenBytes, cleanerRemovedRecords, cleanerDuration,

@@ -86,7 +86,7 @@ struct CoordinatorLoadingTests {
     func stopped() throws {
         let cluster = try clusterWithCommit()
         let broker = cluster.brokers[0]
-        try broker.disk.evict("__consumer_offsets-0/00000000000000000000.log")
+        try broker.evict("__consumer_offsets-0/00000000000000000000.log")
         broker.disk.delivery = .released
         cluster.restart(1)
         cluster.run(milliseconds: 10)
@@ -107,8 +107,7 @@ struct CoordinatorLoadingTests {
         let broker = cluster.brokers[0]
         let file = "__consumer_offsets-0/00000000000000000000.log"
         let byteCount = try #require(broker.partition(of: offsets)).log.byteCount
-        try broker.disk.damage(file, at: Int64(Double(byteCount) * fraction))
-        try broker.disk.evict(file)
+        try broker.evict(file, damagingAt: Int64(Double(byteCount) * fraction))
         cluster.restart(1)
         cluster.run(milliseconds: 2_000)
         #expect(broker.partition(of: offsets)?.log.damages.count == 1 || replicas.count > 1)

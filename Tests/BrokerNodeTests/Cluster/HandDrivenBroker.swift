@@ -56,7 +56,8 @@ final class HandDrivenBroker: ShardDriver {
     func restart(isRegistered: Bool = true, isProven: Bool = true) {
         if isProven { _ = shard.close() }
         shard.abandon()
-        disk.endProcess()
+        if disk.isPoweredOff { disk.restart() } else { disk.endProcess() }
+        do throws(DiskFault) { _ = try Journal.replay(on: disk) } catch { preconditionFailure("\(error)") }
         let before = identity.incarnation
         let incarnation = isRegistered ? before : IncarnationID(high: before.high + 1, low: before.low)
         identity = Self.identity(id, of: incarnation, cluster.settings, stoppedInOrder: isProven)
@@ -89,6 +90,17 @@ final class HandDrivenBroker: ShardDriver {
 
     func partition(_ index: Int32 = 0, of topic: TopicID) -> Partition? {
         shard.partitions[PartitionID(topic: topic, index: PartitionIndex(index))]
+    }
+
+    /// Drops a segment from the page cache, after writing back what was durable only in the journal.
+    ///
+    /// - Parameter position: A byte that is damaged on the platter before that.
+    func evict(_ path: String, damagingAt position: Int64? = nil) throws {
+        let file = try disk.open(path, .readWrite)
+        defer { disk.close(file) }
+        try disk.synchronize(file)
+        if let position { try disk.damage(path, at: position) }
+        try disk.evict(path)
     }
 
     // MARK: ShardDriver

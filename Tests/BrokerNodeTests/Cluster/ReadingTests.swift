@@ -71,7 +71,9 @@ struct BusyDiskTests {
         cluster.run(milliseconds: 100)
         let disk = cluster.brokers[0].disk
         let folder = try #require(cluster.brokers[0].partition(of: topic)?.log.folder)
-        for name in try disk.list(folder) where name.hasSuffix(".log") { try disk.evict("\(folder)/\(name)") }
+        for name in try disk.list(folder) where name.hasSuffix(".log") {
+            try cluster.brokers[0].evict("\(folder)/\(name)")
+        }
         for ordinal in 1...count { disk.plan(.failure(errno: Self.busy), at: ordinal, of: .read) }
         return cluster
     }

@@ -60,6 +60,7 @@ struct TopicChangeTests {
         let former = cluster.create(Self.topic)
         try cluster.produce(1, to: Self.topic)
         let broker = cluster.brokers[0]
+        #expect(broker.shard.close())
         for open in 1...100 { broker.disk.plan(.failure(errno: 24), at: open, of: .open) }
         cluster.restart(1)
         #expect(broker.partition(of: former) == nil)

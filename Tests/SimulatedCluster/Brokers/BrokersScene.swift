@@ -77,6 +77,8 @@ package final class BrokersScene: Scene, ControllerHost {
             flags: [
                 "min.insync.replicas": "\(inSyncMin)",
                 "replica.lag.time.max.ms": "\(world.streams.workload.pick([1_000, 5_000]))",
+                // Small journals, so that they wrap and fill up.
+                "myelin.journal.bytes": "\(world.streams.workload.pick([0, 16 << 10, 64 << 10, 64 << 10, 2 << 20]))",
                 "myelin.clock.skew.max.ms": "1000000000000",
                 "myelin.metadata.snapshot.records": "\(world.streams.workload.pick([20, 1000]))",
             ], limits: RaftLimits())

@@ -43,6 +43,7 @@ final class SimulatedBroker {
             throw fault
         }
         let previous = try CleanShutdown.proof(on: disk)
+        _ = try StorageEngine.Journal.replay(on: disk)
         let settings = scene.settings
         let identity = BrokerIdentity(
             id: id, clusterID: ControllerQuorum.cluster.text, incarnation: .random(using: &entropy),

@@ -225,6 +225,21 @@ struct DiskConformanceTests {
         }
     }
 
+    @Test("writes blocks durably, beyond the end and in place", arguments: DiskKind.allCases)
+    func writesDurably(kind: DiskKind) throws {
+        func run(_ byte: UInt8, _ count: Int) -> SharedBytes { SharedBytes([UInt8](repeating: byte, count: count)) }
+        try kind.withDisk { disk in
+            let file = try disk.open("f", .createNew)
+            try disk.submitDurableWrite([run(1, 5), .empty, run(2, 8187)], to: file, at: 0, ticket: DiskTicket(1))
+            #expect(disk.completions(1)[1]?.isSynchronized == true)
+            #expect(try disk.read(file, at: 4090, count: 12) == run(2, 12))
+            try disk.submitDurableWrite([run(3, 4096)], to: file, at: 4096, ticket: DiskTicket(2))
+            #expect(disk.completions(1)[2]?.isSynchronized == true)
+            let expected = SharedBytes(joining: [run(1, 5), run(2, 4091), run(3, 4096)])
+            #expect(try disk.read(file, at: 0, count: 10_000) == expected)
+        }
+    }
+
     @Test("takes far more submissions than any queue holds", arguments: DiskKind.allCases)
     func queuesMany(kind: DiskKind) throws {
         try kind.withDisk { disk in

@@ -23,6 +23,8 @@ struct LogFixture {
             opening: Self.folder, of: Self.partition, configuration: configuration, at: now, on: disk)
     }
 
+    init(_ log: PartitionLog, on disk: SimulatedDisk) { (self.log, self.disk) = (log, disk) }
+
     static func small(segmentByteCountMax: Int64 = 2048) -> LogConfiguration {
         var configuration = LogConfiguration()
         configuration.segmentByteCountMax = segmentByteCountMax

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+extension PartitionLog {
+    /// The position of the oldest record of the journal that this log needs after a power cut; nil if it needs none.
+    package var journalPosition: Int64? {
+        guard journalKey != nil, state != .closed else { return nil }
+        let segment = firstUnsettled
+        let relies = segments[segment].journaledByteCount > segments[segment].durableByteCount
+        return relies || synchronizing?.isJournaled == true ? journalStart : nil
+    }
+
+    /// The bytes of the active segment that are durable neither in its file nor in the journal. Nil if the log needs
+    /// nothing, or if an older segment must become durable first.
+    var unjournaledRange: Range<Int64>? {
+        let active = segments.count - 1
+        guard needsSynchronize, firstUnsettled == active else { return nil }
+        return segments[active].safeByteCount..<segments[active].byteCount
+    }
+
+    /// Durably creates the key file, without which `Journal.replay` ignores the entries of this log.
+    mutating func joinJournal(key: UInt64, on disk: any Disk) throws(LogFault) {
+        do throws(DiskFault) {
+            disk.close(try disk.open(path(LogFiles.name(ofKey: key)), .createOrOpen))
+        } catch { throw .disk(error) }
+        try makeNamesDurable(on: disk)
+        journalKey = key
+    }
+
+    /// Takes the unjournaled bytes from the page cache, for the record at `position`.
+    ///
+    /// - Returns: Nil, and nothing has begun, if the bytes are not at hand or the segment's name is not durable yet.
+    mutating func beginJournaling(at position: Int64, ticket: DiskTicket, on disk: any Disk) -> JournalEntry? {
+        let active = segments.count - 1
+        guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
+            segments[active].nameIsDurable,
+            let bytes = try? disk.readIfCached(file, at: range.lowerBound, count: range.count),
+            bytes.count == range.count
+        else { return nil }
+        journalStart = journalPosition ?? position
+        let segment = segments[active].baseOffset
+        synchronizing = Synchronizing(
+            ticket: ticket, segment: segment, byteCount: range.upperBound, offset: writtenOffset, isJournaled: true)
+        return JournalEntry(folder: folder, key: key, segment: segment, position: range.lowerBound, bytes: bytes)
+    }
+
+    /// Voids all entries of this log, after making its files durable. Call this before stored bytes change or move, or
+    /// a replay would bring the old ones back.
+    mutating func leaveJournal(on disk: any Disk) throws(LogFault) {
+        guard let key = journalKey else { return }
+        try synchronizeWritten(on: disk)
+        do throws(DiskFault) {
+            let file = path(LogFiles.name(ofKey: key))
+            if disk.exists(file) { try disk.remove(file) }
+            journalKey = nil
+            try synchronizeFolder(on: disk)
+        } catch { throw fault(error) }
+    }
+}

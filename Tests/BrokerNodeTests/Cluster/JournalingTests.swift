@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import BrokerNode
+import KafkaProtocol
+import Metadata
+import Primitives
+import Settings
+import Simulation
+import StorageEngine
+import Testing
+
+@Suite("a broker with a journal")
+struct JournalingTests {
+    private let cluster: HandDrivenCluster
+    private let topic: TopicID
+    private var broker: HandDrivenBroker { cluster.brokers[0] }
+
+    init() throws {
+        cluster = HandDrivenCluster(
+            settings: try BrokerSettings(SettingLayers(flags: ["myelin.journal.bytes": "65536"])))
+        topic = cluster.create("payments", partitionCount: 4)
+        for index in Int32(0)..<4 { try write(to: [index]) }
+    }
+
+    /// Writes one record to each of the partitions with one request, and waits for the acknowledgement.
+    private func write(to indexes: [Int32]) throws {
+        var request = cluster.record("x", for: "payments")
+        let data = request.topicData[0].partitionData[0]
+        request.topicData[0].partitionData = indexes.map { index in
+            var data = data
+            data.index = index
+            return data
+        }
+        #expect(try cluster.ask(request, version: 11).firstErrorCode == 0)
+    }
+
+    private func synchronizeCount(of work: () throws -> Void) rethrows -> Int {
+        let before = broker.disk.operationCounts[.synchronize, default: 0]
+        try work()
+        return broker.disk.operationCounts[.synchronize, default: 0] - before
+    }
+
+    private func endsAfterPowerCut() -> [Int64?] {
+        broker.disk.cutPower()
+        cluster.restart(1, isProven: false)
+        cluster.run(milliseconds: 100)
+        return (0..<4).map { broker.partition($0, of: topic)?.log.logEndOffset.rawValue }
+    }
+
+    @Test("makes a round durable with one write, whatever the number of partitions")
+    func oneWrite() throws {
+        #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 1)
+        #expect(endsAfterPowerCut() == [2, 2, 2, 2])
+    }
+
+    @Test("synchronizes idle partitions before the ring wraps over their records, and keeps using the journal")
+    func wraps() throws {
+        // A ring holds 13 records. Without it, the 50 rounds would take 100 synchronizes.
+        #expect(try synchronizeCount { for _ in 0..<50 { try write(to: [0, 1]) } } < 75)
+        #expect(broker.partition(3, of: topic)?.log.journalPosition == nil)
+        #expect(endsAfterPowerCut() == [51, 51, 1, 1])
+    }
+
+    @Test("acknowledges through the partitions' files when the journal fails, and tries it again a minute later")
+    func fails() throws {
+        broker.disk.plan(.failure(errno: 28), of: .synchronize)
+        try write(to: [0, 1, 2, 3])
+        #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 4)
+        cluster.run(milliseconds: 60_000)
+        #expect(try synchronizeCount { try write(to: [0, 1, 2, 3]) } == 1)
+        #expect(endsAfterPowerCut() == [4, 4, 4, 4])
+    }
+
+    @Test("leaves neither journal nor keys after a graceful stop")
+    func stops() throws {
+        #expect(broker.disk.exists("shard-0.v1.journal"))
+        #expect(broker.shard.close())
+        let names = try broker.disk.list("") + broker.disk.list("payments-0")
+        #expect(!names.contains { $0.contains("journal") })
+    }
+}

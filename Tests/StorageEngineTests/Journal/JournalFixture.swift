@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import RecordBatch
+import Simulation
+import StorageEngine
+
+/// Logs that share a journal on a simulated disk, and a record of what they have acknowledged.
+struct JournalFixture {
+    let disk: SimulatedDisk
+    var logs: [PartitionLog] = []
+    var journal: Journal
+    /// The values in each log, one for each offset.
+    private(set) var written: [[String]]
+    /// How many values of each log must survive a power cut.
+    private(set) var promisedCounts: [Int]
+    /// What else a log may hold after a power cut, while it is being truncated.
+    private(set) var dropped: [[String]]
+    private(set) var journaledCount = 0
+    private let configuration: LogConfiguration
+    private var ticketCount: UInt64 = 0
+
+    static let now = Timestamp(1_700_000_000_000)
+
+    init(logCount: Int, journalByteCount: Int64, _ configuration: LogConfiguration = .init(), on disk: SimulatedDisk) {
+        self.disk = disk
+        self.configuration = configuration
+        journal = Journal(shard: 0, byteCount: journalByteCount, entropy: Entropy(seed: 7))
+        written = Array(repeating: [], count: logCount)
+        (dropped, promisedCounts) = (written, written.map(\.count))
+    }
+
+    /// Opens the logs as a node does after a crash.
+    @discardableResult
+    mutating func open() throws -> Int {
+        let restoredByteCount = try Journal.replay(on: disk)
+        logs = try written.indices.map {
+            let id = PartitionID(topic: TopicID(high: 1, low: 2), index: PartitionIndex(Int32($0)))
+            return try PartitionLog(
+                opening: "orders-\($0)", of: id, configuration: configuration, at: Self.now, on: disk)
+        }
+        return restoredByteCount
+    }
+
+    mutating func write(_ value: String, to number: Int) throws {
+        _ = try logs[number].append(try clientBatch([value]), epoch: .zero, at: Self.now)
+        written[number].append(value)
+        try logs[number].writeStaged(on: disk)
+    }
+
+    /// The path of the first segment of a log.
+    func path(of number: Int) -> String { "orders-\(number)/00000000000000000000.log" }
+
+    mutating func truncate(_ number: Int, to count: Int) throws {
+        (dropped[number], promisedCounts[number]) = (written[number], min(count, promisedCounts[number]))
+        written[number].removeSubrange(count...)
+        try logs[number].truncateDiscarding(from: Offset(Int64(count)), on: disk)
+        dropped[number] = []
+    }
+
+    /// Ends a round as a shard does: through the journal where it suits, and through the log's own file otherwise.
+    mutating func endRound() throws {
+        ticketCount += 1
+        let shared = DiskTicket(ticketCount)
+        for number in logs.indices {
+            if try journal.add(&logs[number], ticket: shared, on: disk) {
+                journaledCount += 1
+            } else if logs[number].needsSynchronize || logs[number].journalPosition.map(journal.isBehind) == true {
+                ticketCount += 1
+                _ = try logs[number].beginSynchronize(on: disk, ticket: DiskTicket(ticketCount))
+            }
+        }
+        try journal.submit(ticket: shared, on: disk)
+        disk.flushSubmissions()
+        var completions: [DiskCompletion] = []
+        disk.takeCompletions(into: &completions)
+        for completion in completions {
+            let fault: DiskFault? = if case .failed(let fault) = completion.outcome { fault } else { nil }
+            for number in logs.indices { logs[number].synchronizeCompleted(completion.ticket, fault: fault) }
+        }
+        promisedCounts = logs.map { Int($0.durableOffset.rawValue) }
+        journal.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
+    }
+
+    func values(of number: Int) throws -> [String] {
+        var reader = LogFixture(logs[number], on: disk)
+        return try reader.batches().flatMap(Seen.all).map { $0.value ?? "" }
+    }
+}
