@@ -12,13 +12,15 @@ from test_records import produce
 
 KAFKA_STORAGE_ERROR = 56
 COUNT = 40
+# The journal would mend what these tests damage after a kill; test_durability.py shows that.
+NO_JOURNAL = {"myelin.journal.bytes": 0}
 
 
 @pytest.fixture(scope="module")
 def killed(tmp_path_factory):
     """The data folder of a killed node, where each record of one partition is a batch of its own, and their ends."""
     folder = tmp_path_factory.mktemp("killed")
-    node = Node(data=folder).start()
+    node = Node(data=folder, settings=NO_JOURNAL).start()
     create(node, "log")
     with wire.Connection(node.kafka_port) as connection:
         for number in range(COUNT):
@@ -128,7 +130,7 @@ def test_a_flipped_bit_inside_a_log_is_not_passed_off_as_whole_and_not_cut(own_n
 
 
 def test_a_rotten_batch_header_inside_a_log_is_reported_and_refused_and_not_cut(own_node, topic):
-    node = own_node()
+    node = own_node(settings=NO_JOURNAL)
     create(node, topic, **{"segment.bytes": str(1 << 20)})
     with wire.Connection(node.kafka_port) as connection:
         for number in range(200):
