@@ -154,8 +154,8 @@ package final class BrokerShard {
     var now: Instant { driver.now }
     var wallClock: Timestamp { driver.wallClock }
 
-    /// The clocks as they were first read in this round, or after its latest write. The data path uses this, because
-    /// reading them for each request would cost a tenth of its time.
+    /// The clocks as they were first read in this round, or after its latest write. The data path uses this instead
+    /// of reading them for each request.
     var roundTime: (now: Instant, wall: Timestamp) {
         if let knownTime { return knownTime }
         let time = (driver.now, driver.wallClock)

@@ -13,7 +13,16 @@ public struct PartitionLog: Sendable {
     public internal(set) var folder: String
     public let partition: PartitionID
     public var configuration: LogConfiguration
-    public internal(set) var state: LogState = .open
+    public internal(set) var state: LogState = .open {
+        didSet {
+            // A failed synchronize drops from the page cache what the file lacks. Readers may ask for those bytes,
+            // which were durable in the journal, and must not get the device's zeros instead.
+            guard case .failed = state else { return }
+            for number in segments.indices where !segments[number].isDurable {
+                segments[number].verified = VerifiedRanges()
+            }
+        }
+    }
     /// First offset that may be read.
     public internal(set) var logStartOffset: Offset = .zero
     /// The offset of the next record to be appended, counting staged records.

@@ -123,6 +123,20 @@ struct JournalTests {
         #expect(try next.values(of: 0) == ["first", "second"])
     }
 
+    @Test("still restores what a failed synchronize of the file has dropped, and no reader trusts it until then")
+    func failedFile() throws {
+        var fixture = try started()
+        var reader = LogFixture(fixture.logs[0], on: fixture.disk)
+        let slice = try #require(try reader.locate(from: .zero, byteCountMax: 1_000, below: Offset(1)))
+        try #require(reader.log.isVerified(slice))
+        fixture.disk.plan(.failure(errno: 5), of: .synchronize)
+        reader.synchronize()
+        #expect(reader.log.state != .open && !reader.log.isVerified(slice) && reader.log.journalPosition != nil)
+        fixture = try afterWorstPowerCut(fixture)
+        try fixture.open()
+        #expect(try fixture.values(of: 0) == ["first"])
+    }
+
     @Test("never overwrites a record that a log still needs")
     func fullRing() throws {
         var fixture = try started()
