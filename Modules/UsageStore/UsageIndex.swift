@@ -153,9 +153,8 @@ extension Database {
     }
 
     fileprivate func add(_ flow: Flow) throws {
-        // An array of integers would go through a key path that GRDB builds anew each time, which doubles the cost.
-        let values: [(any DatabaseValueConvertible)?] = [flow.day.number, flow.topic, flow.principal] + flow.use.values
-        try run(Self.flowInsertion, StatementArguments(values))
+        try run(
+            Self.flowInsertion, [flow.day.number, flow.topic, flow.principal] + StatementArguments(flow.use.values))
     }
 
     /// A time of -1 stands for "never".
