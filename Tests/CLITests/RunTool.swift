@@ -35,10 +35,11 @@ func tool(
     }
     // A home that is not there: the profiles of whoever runs the tests must not matter.
     let environment = ["HOME": "/nonexistent"].merging(environment) { $1 }
-    let status = await CommandLineTool.runTool(
-        arguments,
-        in: CommandEnvironment(
-            console: console, terminal: terminal, environment: environment, input: { handle(holding: input) }))
+    var context = CommandEnvironment(
+        console: console, terminal: terminal, environment: environment, input: { handle(holding: input) })
+    // Hundreds of tests run at once, so a task can wait for a thread for longer than a shell would.
+    context.completionMilliseconds = 60_000
+    let status = await CommandLineTool.runTool(arguments, in: context)
     return written.withLock {
         ToolRun(
             status: status, output: String(decoding: $0.output, as: UTF8.self),

@@ -9,6 +9,8 @@ package struct CommandEnvironment: Sendable {
     package var environment: [String: String]
     /// Lines and bytes of standard input.
     package var input: @Sendable () -> FileHandle
+    /// How long shell completion waits for names. It is short, because the shell blocks meanwhile.
+    package var completionMilliseconds: Int64 = 1_000
     let lastWords = LastWords()
 
     package init(

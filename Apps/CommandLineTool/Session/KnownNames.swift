@@ -15,9 +15,6 @@ import WireProtocol
 struct KnownNames: Sendable {
     @TaskLocal static var current = KnownNames()
 
-    /// A short time limit, because the shell blocks while it waits.
-    private static let answerMilliseconds: Int64 = 1_000
-
     var topics: [String] = []
     var groups: [String] = []
     var users: [String] = []
@@ -41,7 +38,7 @@ struct KnownNames: Sendable {
             try? await names.addPortal(of: arguments, in: silent)
         }
         guard let address = try? connection(in: arguments).address(in: silent),
-            let client = try? await address.open(deadlineMilliseconds: answerMilliseconds)
+            let client = try? await address.open(deadlineMilliseconds: context.completionMilliseconds)
         else { return names }
         async let topics = try? client.topics()
         async let groups = try? client.groups()
@@ -64,7 +61,7 @@ struct KnownNames: Sendable {
 
     private mutating func addPortal(of arguments: [String], in context: CommandEnvironment) async throws {
         var portal = try PortalOptions.parse([]).session(Self.connection(in: arguments), in: context)
-        portal.client.milliseconds = Self.answerMilliseconds
+        portal.client.milliseconds = context.completionMilliseconds
         tenants = try await portal.list("tenants", of: PortalTenant.self).map(\.name)
         for tenant in tenants {
             applications += try await portal.list("tenants", tenant, "applications", of: PortalApplication.self).map(
