@@ -97,8 +97,9 @@ def test_a_topic_of_before_can_change_in_other_respects(admin):
 
 
 def test_a_producer_cannot_create_what_the_policies_forbid(guarded):
-    forbidden = guarded.kcat("-P", "-t", "Made_By_Kcat", input="a\n", check=False)
-    assert forbidden.returncode != 0 and "nvalid topic" in forbidden.stderr
+    assert guarded.kcat("-P", "-t", "Made_By_Kcat", input="a\n", check=False).returncode != 0
+    # The producer names the broker's error only if it has queued the record before the metadata arrives.
+    assert "Broker: Invalid topic" in guarded.kcat("-L", "-t", "Made_By_Kcat").stdout
     assert "breaks the policy 'names'" in guarded.says("topic:Made_By_Kcat")
     guarded.kcat("-P", "-t", "made.by-kcat", input="a\n")
     topics = guarded.kcat("-L").stdout

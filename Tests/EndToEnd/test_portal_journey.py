@@ -63,7 +63,8 @@ def write(config, topic, text):
     told = []
     producer = Producer(config)
     producer.produce(topic, text, on_delivery=lambda error, _: told.append(error))
-    assert producer.flush(20) == 0 and told == [None], told
+    # Comparing a KafkaError with None raises inside the client, so only identity is asked.
+    assert producer.flush(20) == 0 and len(told) == 1 and told[0] is None, told
 
 
 def reader(config, topic, partitions):
