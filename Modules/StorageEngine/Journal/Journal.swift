@@ -17,9 +17,10 @@ package struct Journal {
     /// A log synchronizes its own file once this much of it is durable only in the journal. Its appends wait meanwhile.
     static let backlogByteCountMax: Int64 = 1 << 20
     static let recordByteCountMax = 1 << 20
-    /// The file grows by this much at a time. From the second lap on, a write changes no metadata of the file system.
-    private static let growthByteCount: Int64 = 1 << 20
-    private static let zeros = SharedBytes([UInt8](repeating: 0, count: DiskBlock.byteCount))
+    /// The file grows by this much at a time, and the write that makes it grow fills the new part with zeros. The first
+    /// write of a block also changes the file system's metadata, which doubles its time.
+    private static let growthByteCount: Int64 = 256 << 10
+    private static let zeros = SharedBytes([UInt8](repeating: 0, count: Int(growthByteCount)))
 
     private let path: String
     private let capacity: Int64
@@ -91,12 +92,13 @@ package struct Journal {
         let file = try openedFile(on: disk)
         let start = position % capacity
         let end = start + Int64(record.byteCount.roundedUp(to: DiskBlock.byteCount))
+        var paddedEnd = end
         if end > fileByteCount {
-            let size = min(end.roundedUp(to: Self.growthByteCount), capacity)
-            try disk.allocate(file, size: size)
-            fileByteCount = size
+            paddedEnd = min(end.roundedUp(to: Self.growthByteCount), capacity)
+            try disk.allocate(file, size: paddedEnd)
+            fileByteCount = paddedEnd
         }
-        let padding = Self.zeros.slice(from: 0, count: Int(end - start) - record.byteCount)
+        let padding = Self.zeros.slice(from: 0, count: Int(paddedEnd - start) - record.byteCount)
         // A record never wraps, so the ring begins again as soon as the largest one would not fit.
         position += (end + recordLimit > capacity ? capacity : end) - start
         try disk.submitDurableWrite(record.pieces + [padding], to: file, at: start, ticket: ticket)

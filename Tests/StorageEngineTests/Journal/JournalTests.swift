@@ -47,6 +47,21 @@ struct JournalTests {
         #expect(try !next.disk.list("orders-0").contains { $0.hasSuffix(".key") })
     }
 
+    @Test("grows in steps of 256 KiB, whose zeros cover no record")
+    func growth() throws {
+        var fixture = JournalFixture(logCount: 3, journalByteCount: 2 << 20, on: SimulatedDisk(seed: 1, records: true))
+        try fixture.open()
+        for round in 0..<30 {
+            try fixture.write(String(repeating: "\(round % 10)", count: 18_000), to: round % 3)
+            try fixture.endRound()
+        }
+        #expect(fixture.journaledCount == 30)
+        #expect(try fixture.disk.durableBytes(of: Self.name).count == 768 << 10)
+        var next = try afterWorstPowerCut(fixture)
+        try next.open()
+        for number in 0..<3 { #expect(try next.values(of: number) == fixture.written[number]) }
+    }
+
     @Test("leaves a large append to the log's own file")
     func large() throws {
         var fixture = try started()
