@@ -8,66 +8,48 @@ import Primitives
 enum SystemCalls {
     /// The kernel's IOV_MAX: more pieces than this in one call are refused.
     static let pieceCountMax = 1024
+    /// No call writes across a multiple of this position. The kernel takes blocks of page cache as large as the write,
+    /// and a virtual machine has often handed its larger free blocks back to the host, which makes them slow to touch.
+    private static let writeByteCountMax: Int64 = 512 << 10
 
     static func write(_ pieces: [SharedBytes], to file: OpenFile, at start: Int64) throws(DiskFault) {
-        if pieces.count == 1 { return try write(pieces[0], to: file, at: start) }
-        var position = start
-        var next = 0
-        while next < pieces.count {
-            let end = min(pieces.count, next + pieceCountMax)
-            try write(pieces[next..<end], to: file, at: &position)
-            next = end
-        }
-    }
-
-    private static func write(_ bytes: SharedBytes, to file: OpenFile, at start: Int64) throws(DiskFault) {
+        var (rest, position) = (pieces[...], start)
+        // How many bytes of `rest` are written.
         var done = 0
-        while done < bytes.count {
-            let result = unsafe bytes.withUnsafeBytes { all in
-                unsafe pwrite(file.descriptor, all.baseAddress! + done, all.count - done, off_t(start) + done)
+        while let first = rest.first {
+            guard done < first.count else {
+                done -= rest.removeFirst().count
+                continue
             }
-            done += try progress(result, .write, file)
-        }
-    }
-
-    /// Writes at most `pieceCountMax` pieces in one call. After a short write, the remaining pieces are written singly.
-    private static func write(
-        _ pieces: ArraySlice<SharedBytes>, to file: OpenFile, at position: inout Int64
-    ) throws(DiskFault) {
-        let total = pieces.reduce(0) { $0 + $1.count }
-        guard total > 0 else { return }
-        var written = 0
-        repeat {
-            let result = unsafe withUnsafeTemporaryAllocation(of: iovec.self, capacity: pieces.count) { vectors in
-                let count = unsafe fill(vectors, from: pieces)
+            let room = Int(writeByteCountMax - position % writeByteCountMax)
+            let capacity = min(rest.count, pieceCountMax)
+            let result = unsafe withUnsafeTemporaryAllocation(of: iovec.self, capacity: capacity) { vectors in
+                let count = unsafe fill(vectors, from: rest.prefix(capacity), skipping: done, byteCountMax: room)
                 // Safe: `pieces` owns what the vectors point at and outlives the call.
                 return withExtendedLifetime(pieces) {
                     unsafe pwritev(file.descriptor, vectors.baseAddress, Int32(count), off_t(position))
                 }
             }
-            written = try progress(result, .write, file)
-        } while written == 0
-        position += Int64(written)
-        var skipped = written
-        for piece in pieces {
-            let cut = min(skipped, piece.count)
-            skipped -= cut
-            guard cut < piece.count else { continue }
-            try write(piece.slice(from: cut, count: piece.count - cut), to: file, at: position)
-            position += Int64(piece.count - cut)
+            let written = try progress(result, .write, file)
+            done += written
+            position += Int64(written)
         }
     }
 
-    private static func fill(_ vectors: UnsafeMutableBufferPointer<iovec>, from pieces: ArraySlice<SharedBytes>) -> Int
-    {
-        var count = 0
-        for piece in pieces where !piece.isEmpty {
+    /// - Parameter skipped: How many bytes to leave out at the start of the first piece.
+    /// - Returns: The number of vectors filled.
+    private static func fill(
+        _ vectors: UnsafeMutableBufferPointer<iovec>, from pieces: ArraySlice<SharedBytes>, skipping skipped: Int,
+        byteCountMax: Int
+    ) -> Int {
+        var (count, skipped, room) = (0, skipped, byteCountMax)
+        for piece in pieces where !piece.isEmpty && room > 0 {
+            let length = min(piece.count - skipped, room)
             unsafe piece.withUnsafeBytes { bytes in
-                unsafe vectors.initializeElement(
-                    at: count,
-                    to: iovec(iov_base: UnsafeMutableRawPointer(mutating: bytes.baseAddress), iov_len: bytes.count))
+                let base = unsafe UnsafeMutableRawPointer(mutating: bytes.baseAddress?.advanced(by: skipped))
+                unsafe vectors.initializeElement(at: count, to: iovec(iov_base: base, iov_len: length))
             }
-            count += 1
+            (count, skipped, room) = (count + 1, 0, room - length)
         }
         return count
     }

@@ -146,6 +146,19 @@ struct DiskConformanceTests {
         }
     }
 
+    @Test("writes more bytes than one system call takes", arguments: DiskKind.allCases)
+    func writesManyBytes(kind: DiskKind) throws {
+        try kind.withDisk { disk in
+            let file = try disk.open("f", .createNew)
+            // A call ends at each multiple of 512 KiB: here between two pieces, then twice within one.
+            let sizes = [(512 << 10) - 7, 0, (1 << 20) + 5, 3]
+            let pieces = sizes.map { size in SharedBytes((0..<size).map { UInt8(($0 + size) % 251) }) }
+            try disk.write(pieces, to: file, at: 7)
+            let isSame = try disk.read(file, at: 7, count: 2 << 20) == SharedBytes(joining: pieces)
+            #expect(isSame)
+        }
+    }
+
     @Test("reads fewer bytes only at the end of the file", arguments: DiskKind.allCases)
     func readsAtTheEnd(kind: DiskKind) throws {
         try kind.withDisk { disk in
