@@ -27,6 +27,7 @@ package final class BrokersScene: Scene, ControllerHost {
     package let network: Network
     let quorum: ControllerQuorum
     private let metadata: MetadataChecker
+    private let durability: DurabilityChecker
     let ids: [NodeID]
     private var brokerMachines: [Machine] = []
     private var brokers: [NodeID: SimulatedBroker] = [:]
@@ -47,6 +48,8 @@ package final class BrokersScene: Scene, ControllerHost {
     private let victim: NodeID?
     /// One of its logs is to lose its end.
     private var isShortening = false
+    /// How many operations of each broker's disk have failed so far.
+    private var diskFailureCounts: [NodeID: Int] = [:]
 
     private var histories: [RecordHistory] = []
     private var producers: [KafkaProducer] = []
@@ -60,6 +63,7 @@ package final class BrokersScene: Scene, ControllerHost {
         self.world = world
         self.network = network
         metadata = MetadataChecker(world: world)
+        durability = DurabilityChecker(world: world)
         ids = (1...Int32(world.options.brokerCount)).map { NodeID($0) }
         shardCount = world.streams.workload.pick([1, 2, 2, 3])
         inFlightByteCountMax = world.streams.workload.pick([1, 10_000, 1 << 20])
@@ -96,6 +100,7 @@ package final class BrokersScene: Scene, ControllerHost {
                 brokers[id] = broker
                 machine.diskCompleted = { broker.diskCompleted() }
                 broker.begin()
+                mayCutPowerSoon(of: machine)
             } catch { failed(process, error) }
         }
         brokerMachines.append(machine)
@@ -145,6 +150,7 @@ package final class BrokersScene: Scene, ControllerHost {
         guard end > imageEnd else { return }
         for id in partitions {
             guard let partition = image.partition(id), partition != self.image.partition(id) else { continue }
+            for node in replicas(of: id) where !partition.replicas.contains(node) { durability.release(id, at: node) }
             world.note(
                 "decides", address(partition.leader), Int64(id.index.rawValue),
                 Int64(partition.leaderEpoch.rawValue),
@@ -170,10 +176,15 @@ package final class BrokersScene: Scene, ControllerHost {
 
     // MARK: Brokers
 
-    /// After each round of a shard: what its leaders claim.
+    /// After each round of a shard: what its replicas claim.
     func observe(_ broker: SimulatedBroker, _ shard: BrokerShard) {
-        for partition in shard.partitions.values where partition.isLeader && partition.topic == Self.topic {
-            guard Int(partition.id.index.rawValue) < histories.count else { continue }
+        let failureCount = machine(of: broker).disk.faults.plannedFailures
+        if diskFailureCounts.updateValue(failureCount, forKey: broker.id) ?? 0 < failureCount {
+            mayCutPowerSoon(of: machine(of: broker))
+        }
+        for partition in shard.partitions.values where partition.topic == Self.topic {
+            durability.observe(partition, at: broker)
+            guard partition.isLeader, Int(partition.id.index.rawValue) < histories.count else { continue }
             history(of: partition.id.index).leads(
                 partition.leaderEpoch, partition.highWatermark, at: broker.process.address, life: broker.process.life)
         }
@@ -282,6 +293,18 @@ package final class BrokersScene: Scene, ControllerHost {
         }
     }
 
+    /// Aims a power cut at the short time in which a broker recovers from a crash or from a fault of its disk.
+    private func mayCutPowerSoon(of machine: Machine) {
+        guard world.has(.powerCut), let process = machine.process, world.streams.process.chance(1, in: 4) else {
+            return
+        }
+        world.after(world.streams.process.span(0, 4 * world.options.synchronizeTime)) { [self] in
+            guard process.isAlive, world.has(.powerCut) else { return }
+            world.tally[.powerCut] += 1
+            machine.cutPower()
+        }
+    }
+
     private func reassign() -> Bool {
         guard !partitions.isEmpty else { return false }
         let id = world.streams.workload.pick(partitions)
@@ -314,12 +337,13 @@ package final class BrokersScene: Scene, ControllerHost {
         let segments = spare.flatMap { replica, end in
             let all = replica.log.segmentByteCounts
             return zip(all, all.dropFirst()).filter { $1.baseOffset <= min(end, replica.log.durableOffset) }.map {
-                (path: replica.log.path(ofSegment: $0.0.baseOffset), byteCount: Int($0.0.byteCount))
+                (id: replica.id, path: replica.log.path(ofSegment: $0.0.baseOffset), byteCount: Int($0.0.byteCount))
             }
         }.filter { $0.byteCount > 0 }
         guard let victim, !segments.isEmpty else { return false }
         let disk = brokerMachines[Int(victim.rawValue) - 1].disk
-        let (path, byteCount) = world.streams.disk.pick(segments)
+        let (id, path, byteCount) = world.streams.disk.pick(segments)
+        durability.release(id, at: victim)
         world.note("damages", address(victim))
         do throws(DiskFault) {
             try disk.damage(path, byteCount: byteCount, with: fault, using: &world.streams.disk)
@@ -338,6 +362,7 @@ package final class BrokersScene: Scene, ControllerHost {
         else { return false }
         let machine = brokerMachines[Int(victim.rawValue) - 1]
         let path = replica.log.path(ofSegment: last.baseOffset)
+        durability.release(replica.id, at: victim)
         machine.kill()
         let disk = machine.disk
         disk.forgetPlans()

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import BrokerNode
+import Primitives
+import StorageEngine
+
+/// Checks that each replica still has, after a restart, what it called durable before.
+///
+/// Clients cannot see this promise break, because the other replicas usually make up for the loss.
+final class DurabilityChecker {
+    private struct Replica: Hashable {
+        let node: NodeID
+        let partition: PartitionID
+    }
+
+    private let world: World
+    private var promises: [Replica: (end: Offset, life: Int)] = [:]
+    private var released: Set<Replica> = []
+
+    init(world: World) { self.world = world }
+
+    /// Stops checking a replica that may lose records by right, because it is moved away or its files are damaged.
+    func release(_ partition: PartitionID, at node: NodeID) {
+        released.insert(Replica(node: node, partition: partition))
+    }
+
+    /// Call this after every round of the partition's shard.
+    func observe(_ partition: Partition, at broker: SimulatedBroker) {
+        let (replica, life) = (Replica(node: broker.id, partition: partition.id), broker.process.life)
+        guard !released.contains(replica) else { return }
+        let promise = promises[replica] ?? (.zero, life)
+        if promise.life != life {
+            let end = partition.log.damages.map(\.offsets.lowerBound).min() ?? partition.log.writtenOffset
+            world.check(
+                end >= promise.end, "a replica keeps what it called durable",
+                "\(broker.process.address) has partition \(partition.id.index) up to \(end), and had \(promise.end)")
+        }
+        // A truncation that the leader has ordered takes a part of the promise back.
+        promises[replica] = (min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset), life)
+    }
+}
