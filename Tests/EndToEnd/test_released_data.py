@@ -18,7 +18,8 @@ from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType,
     ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion)
 
-RELEASES = sorted(path for path in (Path(__file__).parent / "released").iterdir() if path.is_dir())
+RELEASED = Path(__file__).parent / "released"
+RELEASES = sorted(path for path in RELEASED.iterdir() if path.is_dir())
 
 
 def text(value: bytes | None) -> str | None:
@@ -140,6 +141,15 @@ def test_the_data_of_a_released_node_opens_whole(own_node, tmp_path, release):
     login = [f"-X{name}={value}" for name, value in LOGIN.items()]
     assert "of today" in node.kcat("-C", "-t", "invoices", "-e", *login).stdout
     assert "authorization failed" in node.kcat("-C", "-t", "state", "-e", *login, check=False).stderr
+
+
+def test_journals_of_version_1_restore_their_records_with_another_number_of_shards(own_node, tmp_path):
+    unpack(RELEASED / "journal-1.tar.zst", tmp_path / "data")
+    node = own_node(data=tmp_path / "data", settings={"num.network.threads": 1})
+    node.says("bytes were restored from the journal")
+    for partition in range(3):
+        values = node.kcat("-C", "-t", "orders", "-p", str(partition), "-e").stdout.split()
+        assert values == [str(number) for number in range(partition, 30, 3)]
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
