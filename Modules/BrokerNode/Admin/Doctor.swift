@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Groups
 internal import Metadata
 internal import Primitives
@@ -247,7 +248,9 @@ extension Doctor {
 extension Doctor {
     private func accessControl() -> [Admin.Finding] {
         let settings = facts.view.configs.settings
-        guard settings.accessPolicy != nil, settings[.rpcEncryption] != .required else { return [] }
+        guard let policy = settings.accessPolicy, settings[.rpcEncryption] != .required else { return [] }
+        // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
+        if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
         return [
             finding(
                 .accessControl, .warning, broker,
