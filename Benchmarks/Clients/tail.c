@@ -6,7 +6,8 @@
 // The topic must be empty. Records go round-robin to its partitions with acks=all, linger.ms=0 and without Nagle's
 // algorithm; each carries the time at which it was due. Measuring starts half a second after the consumer has read a
 // first record from every partition, and lasts SECONDS. Prints one line of JSON: the number of records, the processor
-// time of the processes PID, and percentiles of the microseconds from when a record was due until it was read.
+// time of the processes PID, and percentiles of the microseconds from when a record was due until it was read. `late`
+// is the p99 until the producer's thread woke up to send it, a part of the latency that no broker can shorten.
 #include <errno.h>
 #include <inttypes.h>
 #include <librdkafka/rdkafka.h>
@@ -24,7 +25,7 @@ enum { NANOSECONDS = 1000000000, SILENCE_MILLISECONDS = 30000, FIRST_PID = 7 };
 static uint64_t partition_count, record_bytes, rate, warmup_count, measured_count;
 static rd_kafka_topic_t *produced;
 static char *value;
-static struct histogram latencies;
+static struct histogram latencies, delays;
 
 static void fail(const char *what, const char *why) {
     fprintf(stderr, "%s: %s\n", what, why);
@@ -83,6 +84,7 @@ static void *pace(void *unused) {
         uint64_t due = began + sent * NANOSECONDS / rate;
         struct timespec time = {.tv_sec = (time_t)(due / NANOSECONDS), .tv_nsec = (long)(due % NANOSECONDS)};
         while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &time, NULL) == EINTR) {}
+        if (sent >= warmup_count) record(&delays, read_clock(CLOCK_MONOTONIC) - due);
         send_record(sent, sent < warmup_count ? 0 : due);
     }
     return unused;
@@ -130,9 +132,10 @@ int main(int count, char **arguments) {
     uint64_t before = processor_nanoseconds(arguments + FIRST_PID);
     consume(queue, measured_count);
     uint64_t spent = processor_nanoseconds(arguments + FIRST_PID) - before;
-    printf("{\"records\": %" PRIu64 ", \"processorSeconds\": %.6f, \"p50\": %.1f, \"p99\": %.1f}\n", measured_count,
-           (double)spent / NANOSECONDS, (double)percentile(&latencies, 0.5) / 1e3,
-           (double)percentile(&latencies, 0.99) / 1e3);
+    pthread_join(pacer, NULL);
+    printf("{\"records\": %" PRIu64 ", \"processorSeconds\": %.6f, \"p50\": %.1f, \"p99\": %.1f, \"late\": %.1f}\n",
+           measured_count, (double)spent / NANOSECONDS, (double)percentile(&latencies, 0.5) / 1e3,
+           (double)percentile(&latencies, 0.99) / 1e3, (double)percentile(&delays, 0.99) / 1e3);
     // The clients' threads still run, so the exit handlers of their libraries must not.
     fflush(stdout);
     _Exit(0);

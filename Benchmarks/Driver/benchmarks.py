@@ -243,9 +243,9 @@ def client_tail(brokers: int) -> Case:
         with make_server(partitions=clients.PARTITIONS) as target:
             report = clients.librdkafka_tail(target, rate=1000)
             cpu = report["processorSeconds"] * 1e6 / report["records"]
-            return {"cpu": cpu, "p50": report["p50"], "p99": report["p99"]}
+            return {"cpu": cpu, "p50": report["p50"], "p99": report["p99"], "late": report["late"]}
 
-    units = {"cpu": "CPU µs/record", "p50": "µs", "p99": "µs"}
+    units = {"cpu": "CPU µs/record", "p50": "µs", "p99": "µs", "late": "µs"}
     return Case(f"clients/tail/rf{brokers}", units, measure, rivals=("kafka",), brokers=brokers, worst=("p99",))
 
 
