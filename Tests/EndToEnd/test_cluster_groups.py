@@ -92,5 +92,10 @@ def test_offsets_survive_all_nodes(cluster, topic):
 
 def test_groups_are_spread_over_the_brokers(cluster):
     cluster.coordinator("group")
-    cluster.myelin("partition", "elect-leader", "--all", check=False)
-    assert {cluster.coordinator(f"group-{number}") for number in range(40)} == {1, 2, 3}
+
+    def are_spread():
+        # A broker that an earlier test has restarted can lead only once it is in sync again.
+        cluster.myelin("partition", "elect-leader", "--all", check=False)
+        return {cluster.coordinator(f"group-{number}") for number in range(40)} == {1, 2, 3}
+
+    cluster.until("every broker coordinates a group", are_spread)
