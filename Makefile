@@ -12,7 +12,7 @@ run: ## Build and start one node, filled with this machine's own package data (A
 
 cluster: ## Build and start three brokers, three controllers and a portal in ./.cluster (ARGS="…" passes flags on)
 	@infra/ci/install-dependencies build
-	@echo "building (the first time takes ten minutes) …" >&2
+	@echo "building (slow the first time) …" >&2
 	@for product in myelin-broker myelin-controller myelin-portal myelin; do swift build -c release --product $$product >&2 || exit; done
 	@infra/local/cluster up --foreground $(ARGS)
 

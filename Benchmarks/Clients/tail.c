@@ -7,7 +7,7 @@
 // algorithm; each carries the time at which it was due. Measuring starts half a second after the consumer has read a
 // first record from every partition, and lasts SECONDS. Prints one line of JSON: the number of records, the processor
 // time of the processes PID, and percentiles of the microseconds from when a record was due until it was read. `late`
-// is the p99 until the producer's thread woke up to send it, a part of the latency that no broker can shorten.
+// is the p99 until the producer's thread woke up to send it. That time is lost before any broker sees the record.
 #include <errno.h>
 #include <inttypes.h>
 #include <librdkafka/rdkafka.h>
