@@ -1,6 +1,27 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
+// Each target lists exactly the modules that it imports; `infra/ci/architecture` checks that.
+
+/// How a release build compiles a target. The optimizer takes four fifths of a module's build time, so it is kept for
+/// the code that records pass through (docs/decisions/0032-build.md).
+enum Optimization {
+    /// Not optimized: administration, the portal, the tool, tests.
+    case off
+    case on
+    /// Also without run-time checks of exclusive access, which take 8 % of a small request's time. Debug builds and
+    /// the sanitizers keep them.
+    case unchecked
+
+    var settings: [SwiftSetting] {
+        switch self {
+        case .off: [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+        case .on: []
+        case .unchecked: [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
+        }
+    }
+}
+
 // Everywhere: Swift 6, imports are private unless they say otherwise, warnings are errors.
 let strict: [SwiftSetting] = [
     .swiftLanguageMode(.v6),
@@ -9,50 +30,289 @@ let strict: [SwiftSetting] = [
     .enableUpcomingFeature("MemberImportVisibility"),
     .treatAllWarnings(as: .error),
 ]
-// In modules also: every unsafe expression says so.
-let safe: [SwiftSetting] = strict + [.strictMemorySafety()]
-// On the data path of a release: no run-time checks of exclusive access, which take 8 % of a small request's time.
-// Debug builds and `make sanitizers` keep them.
-let hot: [SwiftSetting] = safe + [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
-// Tests run against the optimized modules. Optimizing their own code would take longer than it saves.
-let testing: [SwiftSetting] = strict + [.unsafeFlags(["-Onone"])]
 
+/// The package of each module that is not ours.
+let packages = [
+    "ArgumentParser": "swift-argument-parser", "Crypto": "swift-crypto", "DequeModule": "swift-collections",
+    "GRDB": "GRDB.swift", "HTTPTypes": "swift-http-types", "HashTreeCollections": "swift-collections",
+    "HeapModule": "swift-collections", "Hummingbird": "hummingbird", "JWTKit": "jwt-kit", "Logging": "swift-log",
+    "Mustache": "swift-mustache", "NIOCore": "swift-nio", "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio",
+    "OrderedCollections": "swift-collections", "SwiftASN1": "swift-asn1", "X509": "swift-certificates", "Yams": "Yams",
+]
+
+func dependencies(_ names: [String]) -> [Target.Dependency] {
+    names.map { name in packages[name].map { .product(name: name, package: $0) } ?? .target(name: name) }
+}
+
+func cModule(_ name: String, links libraries: [String]) -> Target {
+    .target(name: name, path: "Modules/\(name)", linkerSettings: libraries.map { .linkedLibrary($0) })
+}
+
+/// In `Modules/`, every unsafe expression also has to say so.
 func module(
-    _ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], resources: [Resource] = [],
-    settings: [SwiftSetting] = safe
+    _ name: String, _ optimization: Optimization, _ imports: [String], exclude: [String] = [], embed: [String] = []
 ) -> Target {
     .target(
-        name: name, dependencies: dependencies, path: "Modules/\(name)", exclude: exclude, resources: resources,
-        swiftSettings: settings)
+        name: name, dependencies: dependencies(imports), path: "Modules/\(name)", exclude: exclude,
+        resources: embed.map { .embedInCode($0) },
+        swiftSettings: strict + [.strictMemorySafety()] + optimization.settings)
 }
 
-func tests(_ module: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
+func library(_ name: String, in folder: String, _ optimization: Optimization, _ imports: [String]) -> Target {
+    .target(
+        name: name, dependencies: dependencies(imports), path: "\(folder)/\(name)",
+        swiftSettings: strict + optimization.settings)
+}
+
+func program(
+    _ name: String, at path: String, _ optimization: Optimization, _ imports: [String], exclude: [String] = []
+) -> Target {
+    .executableTarget(
+        name: name, dependencies: dependencies(imports), path: path, exclude: exclude,
+        swiftSettings: strict + optimization.settings)
+}
+
+func tests(_ subject: String, _ imports: [String], exclude: [String] = []) -> Target {
     .testTarget(
-        name: "\(module)Tests", dependencies: [.init(stringLiteral: module)] + dependencies,
-        path: "Tests/\(module)Tests", exclude: exclude, swiftSettings: testing)
+        name: "\(subject)Tests", dependencies: dependencies(imports), path: "Tests/\(subject)Tests", exclude: exclude,
+        swiftSettings: strict + Optimization.off.settings)
 }
 
-let nio: [Target.Dependency] = [
-    .product(name: "NIOCore", package: "swift-nio"),
-    .product(name: "NIOPosix", package: "swift-nio"),
-    .product(name: "NIOHTTP1", package: "swift-nio"),
+let modules: [Target] = [
+    // C, each behind the Swift modules that import it.
+    cModule("CShims", links: ["isal", "uring"]),
+    cModule("CCompression", links: ["z", "zstd", "lz4", "snappy"]),
+    cModule("COpenSSL", links: ["ssl", "crypto"]),
+
+    // Base.
+    module("Primitives", .on, ["CShims"]),
+    module("Text", .on, ["Primitives"]),
+    module("Cryptography", .on, ["COpenSSL"]),
+
+    // Formats.
+    module("RecordBatch", .on, ["CCompression", "Primitives"]),
+    module("KafkaProtocol", .on, ["Primitives"], exclude: ["Tables"]),
+    module("WireProtocol", .on, ["Primitives"]),
+    module("AdminProtocol", .off, ["Primitives", "WireProtocol"]),
+
+    // Cores.
+    module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
+    module("ClusterSecurity", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+    module("Governance", .on, ["Primitives"]),
+    module("Tenancy", .off, ["Primitives", "OrderedCollections"]),
+    module("Metering", .on, ["Primitives", "DequeModule"]),
+    module("Usage", .off, ["Primitives", "Metering"]),
+    module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),
+    module("Consensus", .off, ["Primitives"]),
+    module("Settings", .off, ["Primitives", "ClusterSecurity"]),
+    module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
+    module(
+        "ClusterControl", .off,
+        [
+            "Primitives", "ClusterSecurity", "Governance", "Tenancy", "Consensus", "Settings", "Metadata",
+            "HashTreeCollections",
+        ]),
+    module("Replication", .on, ["Primitives", "RecordBatch"]),
+    module("Groups", .on, ["Primitives"]),
+    module("Transactions", .on, ["Primitives"]),
+    module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+
+    // Mechanisms.
+    module(
+        "Transport", .unchecked,
+        ["COpenSSL", "Primitives", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOHTTP1", "NIOPosix"]),
+    module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore"]),
+    module("TokenCheck", .off, ["Primitives", "ClusterSecurity", "JWTKit"]),
+    module("Telemetry", .on, ["Primitives", "Logging"]),
+
+    // Clients.
+    module("AdminClient", .off, ["Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
+    module(
+        "MyelinClient", .on,
+        ["Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"],
+        exclude: ["MyelinClient.docc"]),
+    module(
+        "RegistryClient", .off,
+        ["Primitives", "Text", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport", "AdminClient"]),
+
+    // Nodes.
+    module(
+        "NodeRuntime", .off, ["Primitives", "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "Transport"]),
+    module(
+        "ControllerNode", .off,
+        [
+            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "Consensus", "Settings",
+            "Metadata", "ClusterControl", "Transport", "NodeRuntime",
+        ]),
+    module(
+        "BrokerNode", .unchecked,
+        [
+            "Primitives", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
+            "StorageEngine", "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl",
+            "Replication", "Groups", "Transactions", "SchemaRegistry", "Transport", "TokenCheck", "Telemetry",
+            "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule", "OrderedCollections",
+        ]),
+
+    // The schema registry's REST API.
+    module(
+        "RegistryServer", .off,
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "SchemaRegistry",
+            "Transport", "AdminClient", "MyelinClient",
+        ]),
+
+    // The portal.
+    module(
+        "Tables", .off,
+        [
+            "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "AdminClient",
+            "MyelinClient", "GRDB",
+        ]),
+    module(
+        "UsageStore", .off,
+        [
+            "Primitives", "WireProtocol", "AdminProtocol", "Metering", "Usage", "AdminClient", "MyelinClient", "Tables",
+            "GRDB",
+        ]),
+    module(
+        "Portal", .off,
+        [
+            "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
+            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Settings", "SchemaRegistry", "Transport",
+            "HTTPRouting", "TokenCheck", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore",
+            "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore", "OrderedCollections",
+        ],
+        embed: ["Pages/Assets", "Pages/Snippets", "Pages/Templates"]),
 ]
-let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-let http: [Target.Dependency] = [
-    .product(name: "Hummingbird", package: "hummingbird"), .product(name: "HTTPTypes", package: "swift-http-types"),
+
+let apps: [Target] = [
+    library(
+        "CommandLineTool", in: "Apps", .off,
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
+            "Settings", "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "RegistryClient",
+            "ArgumentParser", "Crypto", "SwiftASN1", "X509", "Yams",
+        ]),
+    library(
+        "Composition", in: "Apps", .off,
+        [
+            "CShims", "Primitives", "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry",
+            "NodeRuntime", "ControllerNode", "BrokerNode", "RegistryServer", "ArgumentParser", "Logging", "Yams",
+        ]),
+    library(
+        "PortalProcess", in: "Apps", .off,
+        [
+            "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "ControllerNode", "Portal", "Composition",
+            "Logging",
+        ]),
+    program("myelin-broker", at: "Apps/broker", .off, ["Settings", "Composition", "ArgumentParser"]),
+    program(
+        "myelin-controller", at: "Apps/controller", .off,
+        [
+            "Primitives", "ClusterSecurity", "Settings", "Metadata", "Transport", "Telemetry", "NodeRuntime",
+            "ControllerNode", "Composition", "ArgumentParser", "Logging",
+        ]),
+    program("myelin-portal", at: "Apps/portal", .off, ["Composition", "PortalProcess", "ArgumentParser"]),
+    program(
+        "myelin-standalone", at: "Apps/standalone", .off,
+        ["Settings", "Transport", "Portal", "Composition", "PortalProcess", "ArgumentParser", "Logging"]),
+    program("myelin", at: "Apps/myelin", .off, ["CommandLineTool"]),
+
+    // Examples that run.
+    program("orders-example", at: "docs/examples/orders", .off, ["MyelinClient", "ArgumentParser"]),
+    program("invoices-example", at: "docs/examples/invoices", .off, ["MyelinClient", "ArgumentParser"]),
+
+    // Tools.
+    program("protocol-generator", at: "Tools/ProtocolGenerator", .off, []),
+    program(
+        "usage-history", at: "Tools/UsageHistory", .off,
+        ["Primitives", "RecordBatch", "StorageEngine", "Metering", "ArgumentParser"]),
 ]
-let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
-let yaml: Target.Dependency = .product(name: "Yams", package: "Yams")
-let crypto: [Target.Dependency] = [
-    .product(name: "Crypto", package: "swift-crypto"),
-    .product(name: "CryptoExtras", package: "swift-crypto"),
+
+let testSupport: [Target] = [
+    // Linked into the executable of all unit tests; empty without ThreadSanitizer.
+    .target(name: "CThreadSanitizer", path: "Tests/CThreadSanitizer", publicHeadersPath: "."),
+    library(
+        "SimulatedCluster", in: "Tests", .on,
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Consensus", "Settings",
+            "Metadata", "ClusterControl", "Replication", "Groups", "Transactions", "Transport", "NodeRuntime",
+            "ControllerNode", "BrokerNode", "Simulation",
+        ]),
+    library("Simulation", in: "Tests", .on, ["Primitives", "StorageEngine"]),
+    library(
+        "TestNode", in: "Tests", .off,
+        ["Primitives", "Settings", "Transport", "AdminClient", "NodeRuntime", "ControllerNode", "BrokerNode"]),
+    program(
+        "simulator", at: "Tests/simulator", .off,
+        ["SimulatedCluster", "ArgumentParser"],
+        exclude: ["Mutants", "Seeds", "mutants"]),
 ]
-let hashTrees: Target.Dependency = .product(name: "HashTreeCollections", package: "swift-collections")
-let collections: [Target.Dependency] = [
-    .product(name: "DequeModule", package: "swift-collections"),
-    .product(name: "HeapModule", package: "swift-collections"),
-    .product(name: "OrderedCollections", package: "swift-collections"),
+
+let unitTests: [Target] = [
+    tests("Primitives", ["Primitives", "CThreadSanitizer"]),
+    tests("Text", ["Text"]),
+    tests("RecordBatch", ["Primitives", "RecordBatch"]),
+    tests("KafkaProtocol", ["Primitives", "KafkaProtocol"]),
+    tests("WireProtocol", ["Primitives", "WireProtocol", "AdminProtocol"]),
+    tests("StorageEngine", ["Primitives", "RecordBatch", "StorageEngine", "Simulation"]),
+    tests("ClusterSecurity", ["Primitives", "ClusterSecurity"]),
+    tests("Governance", ["Primitives", "Governance"]),
+    tests("Tenancy", ["Primitives", "Tenancy", "OrderedCollections"]),
+    tests("Metering", ["Primitives", "Metering"]),
+    tests("Usage", ["Primitives", "Metering", "Usage"]),
+    tests("Ledger", ["Primitives", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "OrderedCollections"]),
+    tests("Consensus", ["Primitives", "Consensus"], exclude: ["Scenarios"]),
+    tests("Settings", ["Settings"]),
+    tests(
+        "Metadata",
+        ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "ClusterControl"]),
+    tests("Replication", ["Primitives", "Replication"]),
+    tests("Groups", ["Primitives", "Groups"], exclude: ["Scenarios", "Vectors"]),
+    tests("Transactions", ["Primitives", "Transactions"]),
+    tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
+    tests("Transport", ["CShims", "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
+    tests("TokenCheck", ["Primitives", "ClusterSecurity", "TokenCheck", "JWTKit"]),
+    tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
+    tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),
+    tests(
+        "MyelinClient",
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "AdminClient",
+            "MyelinClient", "TestNode",
+        ]),
+    tests(
+        "ControllerNode",
+        [
+            "Primitives", "RecordBatch", "WireProtocol", "StorageEngine", "Consensus", "Settings", "Metadata",
+            "ClusterControl", "Transport", "NodeRuntime", "ControllerNode", "Simulation",
+        ]),
+    tests(
+        "BrokerNode",
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport", "Telemetry",
+            "AdminClient", "NodeRuntime", "ControllerNode", "BrokerNode", "Simulation", "TestNode",
+        ]),
+    tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
+    tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore"]),
+    tests(
+        "Portal",
+        [
+            "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
+            "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "Tables", "Portal", "TestNode", "Logging",
+        ]),
+    tests(
+        "CLI",
+        [
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport",
+            "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool", "TestNode", "myelin",
+        ]),
+    tests("Simulation", ["Primitives", "SimulatedCluster"]),
 ]
+
+// SwiftPM links all tests into one program. `make unit` sets this variable, so that it builds only the tests it runs.
+let chosenTests = Context.environment["MYELIN_UNIT"]?.split(separator: " ").map { "\($0)Tests" }
 
 let package = Package(
     name: "myelin",
@@ -73,246 +333,5 @@ let package = Package(
         .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
     ],
-    targets: [
-        // C, each behind one Swift module.
-        .target(
-            name: "CShims", path: "Modules/CShims",
-            linkerSettings: [.linkedLibrary("isal"), .linkedLibrary("uring")]),
-        .target(
-            name: "CCompression", path: "Modules/CCompression",
-            linkerSettings: [
-                .linkedLibrary("z"), .linkedLibrary("zstd"), .linkedLibrary("lz4"), .linkedLibrary("snappy"),
-            ]),
-
-        .target(
-            name: "COpenSSL", path: "Modules/COpenSSL",
-            linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
-
-        // Base and formats.
-        module("Primitives", ["CShims"]),
-        module("RecordBatch", ["Primitives", "CCompression"]),
-        module("KafkaProtocol", ["Primitives"], exclude: ["Tables"]),
-        module("WireProtocol", ["Primitives"]),
-
-        // Cores.
-        module("StorageEngine", ["Primitives", "RecordBatch", "CShims"]),
-        module("ClusterSecurity", ["Primitives", hashTrees] + crypto),
-        module("Governance", ["Primitives"] + collections),
-        module("Metering", ["Primitives"] + collections),
-        module("Usage", ["Primitives", "Metering"]),
-        module("Ledger", ["Primitives", "Governance", "Metering", "Usage"] + collections),
-        module("Consensus", ["Primitives"]),
-        module("Settings", ["Primitives", "ClusterSecurity"]),
-        module("Metadata", ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", hashTrees]),
-        module("Replication", ["Primitives", "RecordBatch"]),
-        module("Groups", ["Primitives"]),
-        module("Transactions", ["Primitives"]),
-        module("SchemaRegistry", ["Primitives", hashTrees] + crypto),
-
-        // Mechanisms.
-        module("Transport", ["Primitives", "ClusterSecurity", "WireProtocol", "COpenSSL"] + nio, settings: hot),
-        module("TokenCheck", ["Primitives", "ClusterSecurity", .product(name: "JWTKit", package: "jwt-kit")]),
-        module("HTTPRouting", ["Transport", logging, .product(name: "NIOCore", package: "swift-nio")] + http),
-        module("Telemetry", ["Primitives", logging]),
-
-        // Nodes.
-        module(
-            "ControllerNode",
-            [
-                "Primitives", "ClusterSecurity", "Consensus", "Settings", "Metadata", "RecordBatch", "StorageEngine",
-                "WireProtocol",
-                "Transport",
-            ]),
-        module(
-            "BrokerNode",
-            [
-                "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Replication",
-                "ClusterSecurity", "Settings", "Metadata", "Groups", "Transactions", "Governance", "Transport",
-                "TokenCheck",
-                "Telemetry", "ControllerNode", "SchemaRegistry", "Metering",
-            ] + collections, settings: hot),
-
-        // Clients.
-        module("AdminClient", ["Primitives", "ClusterSecurity", "WireProtocol", "Transport"]),
-        module(
-            "MyelinClient",
-            ["Primitives", "ClusterSecurity", "RecordBatch", "KafkaProtocol", "WireProtocol", "Transport"]
-                + collections,
-            exclude: ["MyelinClient.docc"]),
-        module("RegistryClient", ["Primitives", "SchemaRegistry", "WireProtocol", "Transport", "AdminClient"]),
-
-        // The schema registry's REST API.
-        module(
-            "RegistryServer",
-            [
-                "Primitives", "RecordBatch", "ClusterSecurity", "SchemaRegistry", "WireProtocol", "Transport",
-                "AdminClient", "MyelinClient",
-            ]),
-
-        // The portal.
-        module(
-            "Tables",
-            [
-                "Primitives", "RecordBatch", "WireProtocol", "AdminClient", "MyelinClient",
-                .product(name: "GRDB", package: "GRDB.swift"),
-            ]
-                + crypto),
-        module(
-            "UsageStore",
-            [
-                "Primitives", "Metering", "Usage", "WireProtocol", "AdminClient", "MyelinClient", "Tables",
-                .product(name: "GRDB", package: "GRDB.swift"),
-            ]),
-        module(
-            "Portal",
-            [
-                "Primitives", "Governance", "ClusterSecurity", "Settings", "SchemaRegistry", "TokenCheck",
-                "WireProtocol",
-                "Transport", "AdminClient", "MyelinClient", "RecordBatch", "RegistryClient", "Tables", "HTTPRouting",
-                "Metering", "Usage", "UsageStore", "Ledger", logging,
-                .product(name: "NIOCore", package: "swift-nio"), .product(name: "Mustache", package: "swift-mustache"),
-            ] + http + crypto,
-            resources: ["Assets", "Snippets", "Templates"].map { .embedInCode("Pages/\($0)") }),
-
-        // Apps.
-        .target(
-            name: "Composition",
-            dependencies: [
-                "BrokerNode", "CShims", "ControllerNode", "Primitives", "Settings", "ClusterSecurity", "Telemetry",
-                "Transport",
-                "RegistryServer", "WireProtocol",
-                logging,
-                arguments, yaml,
-            ],
-            path: "Apps/Composition", swiftSettings: strict),
-        .executableTarget(
-            name: "myelin-broker",
-            dependencies: ["Composition", "BrokerNode", "Settings", "Transport", logging, arguments],
-            path: "Apps/broker", swiftSettings: strict),
-        .executableTarget(
-            name: "myelin-controller",
-            dependencies: [
-                "Composition", "ClusterSecurity", "ControllerNode", "Settings", "Metadata", "Primitives", "Transport",
-                logging,
-                arguments,
-            ],
-            path: "Apps/controller", swiftSettings: strict),
-        .target(
-            name: "PortalProcess",
-            dependencies: [
-                "Composition", "ClusterSecurity", "ControllerNode", "Settings", "Portal", "Transport", logging,
-            ],
-            path: "Apps/PortalProcess", swiftSettings: strict),
-        .executableTarget(
-            name: "myelin-portal", dependencies: ["Composition", "PortalProcess", arguments],
-            path: "Apps/portal", swiftSettings: strict),
-        .executableTarget(
-            name: "myelin-standalone",
-            dependencies: [
-                "Composition", "BrokerNode", "Settings", "Portal", "PortalProcess", "Transport", logging, arguments,
-            ],
-            path: "Apps/standalone", swiftSettings: strict),
-
-        .target(
-            name: "CommandLineTool",
-            dependencies: [
-                "AdminClient", "MyelinClient", "WireProtocol", "Transport", "Primitives", "ClusterSecurity",
-                "RecordBatch", "SchemaRegistry", "RegistryClient",
-                "Settings", "StorageEngine", arguments, yaml, .product(name: "X509", package: "swift-certificates"),
-                .product(name: "SwiftASN1", package: "swift-asn1"), .product(name: "Crypto", package: "swift-crypto"),
-            ], path: "Apps/CommandLineTool", swiftSettings: strict),
-        .executableTarget(
-            name: "myelin", dependencies: ["CommandLineTool"], path: "Apps/myelin", swiftSettings: strict),
-
-        // Examples that run.
-        .executableTarget(
-            name: "orders-example", dependencies: ["MyelinClient", arguments],
-            path: "docs/examples/orders", swiftSettings: strict),
-        .executableTarget(
-            name: "invoices-example", dependencies: ["MyelinClient", arguments],
-            path: "docs/examples/invoices", swiftSettings: strict),
-
-        // Tools.
-        .executableTarget(name: "protocol-generator", path: "Tools/ProtocolGenerator", swiftSettings: strict),
-        .executableTarget(
-            name: "usage-history", dependencies: ["Primitives", "RecordBatch", "StorageEngine", "Metering", arguments],
-            path: "Tools/UsageHistory", swiftSettings: strict),
-
-        // Tests.
-        // Linked into the executable of all unit tests; empty without ThreadSanitizer.
-        .target(name: "CThreadSanitizer", path: "Tests/CThreadSanitizer", publicHeadersPath: "."),
-        .testTarget(name: "ArchitectureTests", path: "Tests/ArchitectureTests", swiftSettings: strict),
-        .target(
-            name: "Simulation", dependencies: ["Primitives", "StorageEngine"], path: "Tests/Simulation",
-            swiftSettings: strict),
-        .target(
-            name: "SimulatedCluster",
-            dependencies: [
-                "Primitives", "RecordBatch", "StorageEngine", "Consensus", "Settings", "Metadata", "Replication",
-                "Groups", "Transactions",
-                "ControllerNode", "BrokerNode", "WireProtocol", "KafkaProtocol", "Transport", "Simulation",
-            ],
-            path: "Tests/SimulatedCluster", swiftSettings: strict),
-        .executableTarget(
-            name: "simulator", dependencies: ["SimulatedCluster", arguments], path: "Tests/simulator",
-            exclude: ["Mutants", "Seeds", "mutants"], swiftSettings: strict),
-        .testTarget(
-            name: "SimulationTests", dependencies: ["SimulatedCluster", "Primitives", "StorageEngine", "Simulation"],
-            path: "Tests/SimulationTests", swiftSettings: strict),
-        tests("Primitives", ["CThreadSanitizer"]),
-        tests("RecordBatch", ["Primitives"]),
-        tests("KafkaProtocol", ["Primitives"]),
-        tests("WireProtocol", ["Primitives"]),
-        tests("StorageEngine", ["Primitives", "RecordBatch", "Simulation", "CShims"]),
-        tests("ClusterSecurity", ["Primitives"]),
-        tests("Consensus", ["Primitives"], exclude: ["Scenarios"]),
-        tests("Settings", ["Primitives"]),
-        tests("Metadata", ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings"]),
-        tests("Replication", ["Primitives", "RecordBatch"]),
-        tests("Groups", ["Primitives"], exclude: ["Scenarios", "Vectors"]),
-        tests("Transactions", ["Primitives"]),
-        tests("Governance", ["Primitives"] + collections),
-        tests("Metering", ["Primitives"]),
-        tests("Usage", ["Primitives", "Metering"]),
-        tests("Ledger", ["Primitives", "Governance", "Metering", "Usage"] + collections),
-        tests("SchemaRegistry", ["Primitives"], exclude: ["Vectors"]),
-        tests("Transport", ["Primitives", "ClusterSecurity", "WireProtocol", "CShims"] + nio),
-        tests("TokenCheck", ["Primitives", "ClusterSecurity", .product(name: "JWTKit", package: "jwt-kit")]),
-        tests("Telemetry", ["Primitives", logging]),
-        tests(
-            "ControllerNode",
-            [
-                "Primitives", "Consensus", "Settings", "Metadata", "StorageEngine", "RecordBatch", "WireProtocol",
-                "Transport", "Simulation",
-            ]),
-        .target(
-            name: "TestNode",
-            dependencies: ["AdminClient", "BrokerNode", "ControllerNode", "Settings", "Primitives", "Transport"],
-            path: "Tests/TestNode", swiftSettings: strict),
-        tests(
-            "BrokerNode",
-            [
-                "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Settings", "Metadata",
-                "Groups",
-                "ClusterSecurity", "Transport", "Telemetry", "ControllerNode", "AdminClient", "TestNode", "Simulation",
-                "SchemaRegistry", "Metering",
-            ]),
-        tests("AdminClient", ["Primitives", "WireProtocol", "Transport"]),
-        tests(
-            "MyelinClient", ["Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminClient", "TestNode"]),
-        tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "TestNode"]),
-        tests("UsageStore", ["Primitives", "Metering", "Usage"]),
-        tests(
-            "Portal",
-            [
-                "Primitives", "Governance", "WireProtocol", "Transport", "AdminClient", "MyelinClient", "Tables",
-                "SchemaRegistry", "Metering", "Usage", "UsageStore", "Ledger", "TestNode", logging,
-            ] + crypto),
-        .testTarget(
-            name: "CLITests",
-            dependencies: [
-                "CommandLineTool", "myelin", "MyelinClient", "AdminClient", "WireProtocol", "Transport", "Primitives",
-                "RecordBatch", "TestNode", "SchemaRegistry", "RegistryClient",
-            ], path: "Tests/CLITests", swiftSettings: testing),
-    ]
+    targets: modules + apps + testSupport + unitTests.filter { chosenTests?.contains($0.name) ?? true }
 )

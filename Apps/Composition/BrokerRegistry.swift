@@ -3,6 +3,7 @@
 public import BrokerNode
 import ControllerNode
 import Logging
+import NodeRuntime
 public import RegistryServer
 import Settings
 import Transport

@@ -2,9 +2,9 @@
 
 import BrokerNode
 import ClusterSecurity
-import ControllerNode
 import Foundation
 import Logging
+import NodeRuntime
 package import Settings
 import Telemetry
 package import Transport

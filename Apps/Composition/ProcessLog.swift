@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import BrokerNode
-package import ControllerNode
 package import Logging
+package import NodeRuntime
 package import Settings
 import Telemetry
 

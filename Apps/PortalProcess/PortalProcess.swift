@@ -2,8 +2,8 @@
 
 import ClusterSecurity
 package import Composition
-import ControllerNode
 import Logging
+import NodeRuntime
 package import Portal
 package import Settings
 import Transport

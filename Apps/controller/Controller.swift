@@ -3,7 +3,7 @@
 import ArgumentParser
 import ClusterSecurity
 import Composition
-import ControllerNode
+import NodeRuntime
 
 /// The command line of `myelin-controller`.
 struct Controller: ParsableCommand {

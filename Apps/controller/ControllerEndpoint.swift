@@ -2,6 +2,7 @@
 
 import Composition
 import ControllerNode
+import NodeRuntime
 import Settings
 import Transport
 

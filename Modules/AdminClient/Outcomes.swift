@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 public import WireProtocol
 
 /// One item of a response that can fail independently of the others.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import ControllerNode
+public import NodeRuntime
 public import Primitives
 public import Settings
 public import StorageEngine

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 package import ControllerNode
 internal import Groups
 internal import KafkaProtocol
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import StorageEngine
 

@@ -5,6 +5,7 @@ package import ControllerNode
 internal import DequeModule
 internal import KafkaProtocol
 package import Metadata
+package import NodeRuntime
 package import Primitives
 internal import RecordBatch
 internal import Settings

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ControllerNode
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Settings
 internal import StorageEngine

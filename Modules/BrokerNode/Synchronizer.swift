@@ -2,6 +2,7 @@
 
 internal import ControllerNode
 internal import DequeModule
+internal import NodeRuntime
 internal import Primitives
 internal import Settings
 internal import StorageEngine

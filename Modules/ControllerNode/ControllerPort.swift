@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Metadata
+public import ClusterControl
 
 /// How a broker reaches the active controller, in its own process or over the network.
 ///

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import ClusterControl
 internal import Consensus
 public import Metadata
+internal import NodeRuntime
 public import Primitives
 public import Settings
 public import StorageEngine

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Metadata
+public import NodeRuntime
 public import Primitives
 public import RecordBatch
 public import StorageEngine

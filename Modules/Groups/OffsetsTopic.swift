@@ -4,7 +4,7 @@ public import Primitives
 
 /// The internal topic that holds groups and their offsets, compacted.
 public enum OffsetsTopic {
-    public static let name = "__consumer_offsets"
+    public static let name = InternalTopic.consumerOffsets.name
 
     /// The partition whose leader coordinates `group`: Java's `String.hashCode` without its sign, modulo `count`.
     ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 public import Primitives
+public import Tenancy
 public import Usage
 
 /// What one payer owes for one month, by meter. A `Statement` breaks it down by topic and application.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 public import Primitives
+public import Tenancy
 public import Usage
 
 /// Whether statements only inform tenants, or are charged to them.

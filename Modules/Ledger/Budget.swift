@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 public import Primitives
+public import Tenancy
 internal import Usage
 
 /// What a tenant means to spend in each month.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 public import Primitives
+public import Tenancy
 public import Usage
 
 /// The closing of one month, which takes many changes: `beginClosing`, `store` for each payer, and `finishClosing`.

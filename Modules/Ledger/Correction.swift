@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 public import Primitives
+public import Tenancy
 public import Usage
 
 /// An amount that an administrator adds to a statement or takes off it. It is never changed or deleted: a wrong one

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 public import Usage
 
 /// A currency by its ISO 4217 code. All amounts of the ledger are whole minor units of it, such as cents.

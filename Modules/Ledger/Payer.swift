@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
 internal import Primitives
+public import Tenancy
 public import Usage
 
 /// A tenant as the ledger knows it. The row outlives the tenant until the month after its deletion is closed, so that

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 package import Usage
 
 /// A set of prices that tenants can be assigned to.

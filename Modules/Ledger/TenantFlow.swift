@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Governance
+public import Tenancy
 public import Usage
 
 /// A flow with the tenants at its two ends.

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Cryptography
 internal import Primitives
+internal import Tenancy
 
 extension PortalService {
     static let passwordLengthMin = 10
@@ -103,7 +104,7 @@ extension PortalService {
         return try await store.read { rows in
             guard let token = try rows.find(AccessToken.self, parts[1]), token.use == use,
                 token.expiresAt.map({ $0 > .now }) ?? true,
-                Secret.isEqual(token.secretHash.utf8, Secret.hash(parts[2]).utf8),
+                constantTimeEqual(token.secretHash.utf8, Secret.hash(parts[2]).utf8),
                 let account = try rows.find(Account.self, token.account), !account.isDisabled
             else { return nil }
             return (token, account)

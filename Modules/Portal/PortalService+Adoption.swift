@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
+internal import Tenancy
 internal import WireProtocol
 
 // MARK: Topics that were made without the portal

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 
 extension PortalService {
     /// The applications of a tenant in all environments. Only members of the tenant may ask.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Ledger
+internal import Tenancy
 
 extension PortalService {
     /// The tenants that the account belongs to, sorted by name.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 
 // MARK: Reading schemas
 
@@ -133,7 +134,7 @@ extension PortalService {
     private func translatingRefusals<Answer>(_ body: () async throws -> Answer) async throws -> Answer {
         do {
             return try await body()
-        } catch let error as SchemaError {
+        } catch let error as ParseError {
             throw TenancyRefusal.invalid(field: "schema", "is not a valid schema: \(error)", validValue: "")
         } catch let refusal as RegistryRefusal where [409, 422].contains(refusal.status) {
             throw TenancyRefusal.conflict(refusal.message)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 internal import Transport
 internal import UsageStore
 

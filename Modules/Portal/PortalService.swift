@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Logging
 internal import Primitives
+internal import Tenancy
 
 /// What accounts do with the portal, whether through the API or the pages.
 struct PortalService: Sendable {

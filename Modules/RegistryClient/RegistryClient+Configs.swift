@@ -2,6 +2,7 @@
 
 internal import Primitives
 public import SchemaRegistry
+internal import Text
 
 // Each `subject` here may also be the scope of a context.
 

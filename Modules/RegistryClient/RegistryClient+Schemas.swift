@@ -2,6 +2,7 @@
 
 internal import Primitives
 public import SchemaRegistry
+internal import Text
 
 extension RegistryClient {
     /// - Parameter key: Its number may be `SchemaVersion.latest`.

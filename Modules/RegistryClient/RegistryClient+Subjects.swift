@@ -2,6 +2,7 @@
 
 internal import Primitives
 public import SchemaRegistry
+internal import Text
 
 extension RegistryClient {
     /// Whether a schema may become the next version of a subject.
@@ -30,7 +31,7 @@ extension RegistryClient {
         let path = ["subjects", subject.rawValue, "versions"]
         let answer = try await call("POST", path, query: [("normalize", "\(normalizing)")], body: definition.json)
         guard let id: Int32 = try JSONFields(answer).integer("id") else {
-            throw SchemaError("The registry answered a registration without an id.")
+            throw ParseError("The registry answered a registration without an id.")
         }
         return SchemaID(id)
     }

@@ -2,6 +2,7 @@
 
 internal import Primitives
 public import SchemaRegistry
+internal import Text
 
 extension RegistryClient {
     /// The schema that a record names; nil when the registry has none such.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import AdminClient
+internal import AdminProtocol
 internal import Primitives
-public import SchemaRegistry
+internal import SchemaRegistry
+public import Text
 public import Transport
 internal import WireProtocol
 

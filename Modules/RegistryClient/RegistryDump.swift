@@ -2,6 +2,7 @@
 
 internal import Primitives
 public import SchemaRegistry
+public import Text
 
 /// All that a registry holds, in a form that can be saved and carried to another one.
 public struct RegistryDump: Sendable {
@@ -14,9 +15,9 @@ public struct RegistryDump: Sendable {
     public init() {}
 
     /// Reads `json`, or the answer of `GET /schemas`.
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json["schemas"] == nil ? ["schemas": json] : json)
-        versions = try fields.list("schemas") { version throws(SchemaError) in try SchemaVersion(version) }
+        versions = try fields.list("schemas") { version throws(ParseError) in try SchemaVersion(version) }
         for entry in try fields.list("configs", \.self) {
             configs[SubjectName(try JSONFields(entry).text("subject") ?? "")] = try SubjectConfig(entry)
         }

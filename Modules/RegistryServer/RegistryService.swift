@@ -6,6 +6,7 @@ internal import MyelinClient
 internal import Primitives
 public import SchemaRegistry
 internal import Synchronization
+internal import Text
 public import Transport
 package import WireProtocol
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import AdminClient
+internal import AdminProtocol
 internal import FoundationEssentials
 public import MyelinClient
 internal import Primitives

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
+internal import Cryptography
 internal import GRDB
+internal import Text
 
 /// The rows of a table at one moment. Valid inside the closure that gets it.
 public struct TableRows {
@@ -99,15 +100,15 @@ public struct TableRows {
 
     /// A hash of all rows. Two tables have the same digest exactly when their rows are equal.
     public func digest() throws -> String {
-        var hash = SHA256()
+        let digest = Digest(.sha256)
         let rows = try Row.fetchCursor(database, sql: "SELECT kind, id, document FROM rows ORDER BY kind, id")
         while let row = try rows.next() {
             for column in 0..<3 {
                 let text: String = row[column]
-                hash.update(data: Array("\(text.utf8.count):\(text)".utf8))
+                digest.add("\(text.utf8.count):\(text)".utf8)
             }
         }
-        return hash.finalize().map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
+        return digest.finish().hexadecimal
     }
 
     /// The SQL expression for a JSON field. Field names come from code, never from users, but are checked anyway.

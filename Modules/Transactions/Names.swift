@@ -68,7 +68,7 @@ public struct TransactionVersion: Number {
 
 /// The internal topic that holds the state of transactions, compacted.
 public enum TransactionStateTopic {
-    public static let name = "__transaction_state"
+    public static let name = InternalTopic.transactionState.name
 
     /// The partition whose leader coordinates `id`: Java's `String.hashCode` without its sign, modulo `count`.
     ///

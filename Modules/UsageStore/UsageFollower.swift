@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import AdminClient
+internal import AdminProtocol
 internal import FoundationEssentials
 internal import Metering
 public import MyelinClient
@@ -21,7 +22,7 @@ public struct UsageUnavailable: Error, CustomStringConvertible {
 /// topic still holds.
 /// - SeeAlso: docs/formats/usage.md
 public actor UsageFollower {
-    private static let partition = TopicPartition(topic: "__usage", partition: PartitionIndex(0))
+    private static let partition = InternalTopic.usage.firstPartition
     /// How long a caller waits for the index to catch up.
     private static let waitSeconds = 5
     /// While the index catches up, it stores this often. Summing in memory meanwhile saves most of the writes.

@@ -50,7 +50,7 @@ public protocol DeclaredMethod: Sendable {
 public struct Method<Request: Message, Response: Message, ClientItem: Message, ServerItem: Message>: DeclaredMethod {
     public let descriptor: MethodDescriptor
 
-    init(_ id: UInt16, _ name: String, isMutating: Bool = false, since: FeatureLevel = .first) {
+    package init(_ id: UInt16, _ name: String, isMutating: Bool = false, since: FeatureLevel = .first) {
         let shape: CallShape =
             switch (ClientItem.self == NoItems.self, ServerItem.self == NoItems.self) {
             case (true, true): .unary

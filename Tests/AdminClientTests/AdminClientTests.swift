@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import Primitives
 import Testing
 import Transport
@@ -100,7 +101,8 @@ private enum Node {
         let group = ShardLoopGroup(count: 1)
         let server = try await RPCServer.bind(
             host: "127.0.0.1", port: 0, group: group,
-            hello: .node(NodeID(1), role: .broker, clusterID: "mY8ZmQ3ySqWbC0TzJ1k4Vw"), service: service)
+            hello: .node(NodeID(1), role: .broker, clusterID: "mY8ZmQ3ySqWbC0TzJ1k4Vw"), service: service,
+            catalogue: Admin.methods)
         let client = AdminClient(address: server.address, loop: group.loops[0])
         let result: Result<Void, any Error>
         do {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
-import Metadata
+import ClusterControl
 import Primitives
 import Testing
 

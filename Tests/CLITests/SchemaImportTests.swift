@@ -4,6 +4,7 @@ import Primitives
 import RegistryClient
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("dumps of registries, and what an import makes of them")
 struct SchemaImportTests {
@@ -43,11 +44,11 @@ struct SchemaImportTests {
     @Test("a dump without keys, or one that is cut off, is refused with its line")
     func flawed() {
         let lines = Self.records.prefix(2).map { $0.key.text + "\t" + ($0.value?.text ?? "") }
-        let cut = #expect(throws: SchemaError.self) {
+        let cut = #expect(throws: ParseError.self) {
             try RegistryDump(parsing: String(lines.joined(separator: "\n").dropLast(9)))
         }
         #expect(cut?.path == "line 2")
-        let values = #expect(throws: SchemaError.self) { try RegistryDump(parsing: Self.records[0].value?.text ?? "") }
+        let values = #expect(throws: ParseError.self) { try RegistryDump(parsing: Self.records[0].value?.text ?? "") }
         #expect(values?.message.contains("print.key") == true)
     }
 

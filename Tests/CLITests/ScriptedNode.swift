@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import Primitives
 import Synchronization
 import Transport
@@ -56,7 +57,7 @@ final class ScriptedNode: Sendable {
         let group = ShardLoopGroup(count: 1)
         let server = try await RPCServer.bind(
             host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: role, clusterID: "test"),
-            service: state.service, security: security)
+            service: state.service, catalogue: Admin.methods, security: security)
         let node = ScriptedNode(group: group, server: server, state: state)
         let result: Result<Void, any Error>
         do { result = .success(try await body(node)) } catch { result = .failure(error) }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ControllerNode
 import Metadata
+import NodeRuntime
 import Primitives
 import Simulation
 import StorageEngine

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Governance
 import Ledger
 import Metering
 import Primitives
+import Tenancy
 import Testing
 import Usage
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
-import Governance
 import Ledger
 import Metering
 import Primitives
+import Tenancy
 import Testing
 import Usage
 

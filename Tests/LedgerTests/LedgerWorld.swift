@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
-import Governance
 import Ledger
 import Metering
 import OrderedCollections
 import Primitives
+import Tenancy
 import Testing
 import Usage
 

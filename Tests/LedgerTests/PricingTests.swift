@@ -4,6 +4,7 @@ import Governance
 import Ledger
 import Metering
 import Primitives
+import Tenancy
 import Testing
 import Usage
 

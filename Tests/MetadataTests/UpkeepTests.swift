@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Metadata
+import ClusterControl
 import Primitives
 import Settings
 import Testing

@@ -4,6 +4,7 @@ package import AdminClient
 package import BrokerNode
 import ControllerNode
 import Foundation
+import NodeRuntime
 package import Primitives
 import Settings
 package import Transport

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import SchemaRegistry
+import Text
 import Yams
 
 extension Document {

@@ -4,6 +4,7 @@ import Primitives
 import RecordBatch
 import RegistryClient
 import SchemaRegistry
+import Text
 import WireProtocol
 
 /// A key or a value as its schema reads it.
@@ -97,7 +98,7 @@ final class RecordDecoder {
         } catch {
             try Task.checkCancellation()
             // A registry that the user named has to answer. The cluster's own never keeps records from being read.
-            guard registry.url == nil || error is SchemaError else { throw registry.explained(error) }
+            guard registry.url == nil || error is ParseError else { throw registry.explained(error) }
             tellOnce("the registry does not give a schema that records name: \(reason(error))")
             return nil
         }

@@ -5,6 +5,7 @@ import MyelinClient
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 /// By which schemas `topic produce` writes keys and values.
 struct RecordSchemaOptions: ParsableArguments {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import AdminProtocol
 package import Primitives
-package import WireProtocol
+import WireProtocol
 
 /// Where in a partition to begin: `earliest`, `latest`, `1200`, `-10`, `2026-03-01T12:00:00Z`, `@1772366400000`, `1h`.
 package enum StartText {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import ControllerNode
-internal import Metadata
 internal import Primitives
 import Synchronization
 public import Transport
@@ -29,7 +30,7 @@ extension BrokerNode {
             shards: shards, identity: identity, process: process, observer: observer, onStopRequest: onStopRequest)
         let server = try await RPCServer.bind(
             host: host, port: port, group: group, hello: .node(nodeID, role: .broker, clusterID: clusterID),
-            roles: [.broker, .controller], service: service.rpcService, security: security,
+            roles: [.broker, .controller], service: service.rpcService, catalogue: Admin.methods, security: security,
             limits: limits, connectionLimits: connectionLimits)
         service.endpoint.withLock { $0 = server.address }
         return server

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import Metadata
 internal import Primitives
 internal import WireProtocol
@@ -104,7 +106,7 @@ extension Admin.BrokerLoad {
 }
 
 extension Admin.BalanceMove {
-    fileprivate init(_ move: Metadata.BalanceMove) {
+    fileprivate init(_ move: ClusterControl.BalanceMove) {
         self.init()
         topic = move.partition.topic
         partition = move.partition.index

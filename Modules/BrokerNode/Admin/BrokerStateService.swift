@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import ControllerNode
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import StorageEngine
 internal import WireProtocol

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import Metadata
 internal import Primitives
 internal import StorageEngine
 internal import Telemetry
-internal import WireProtocol
 
 // The doctor's checks of this broker's disk and the data on it.
 

@@ -17,7 +17,7 @@ extension BrokerShard {
 
     /// Handles one step of a caller's SASL exchange.
     func authenticate(_ call: RPCCall) {
-        let request: Admin.AuthenticateRequest
+        let request: Authentication.AuthenticateRequest
         do throws(DecodeError) { request = try call.request.decoded() } catch {
             return call.fail(RPCError(.invalidRequest, "the request does not decode: \(error)"))
         }
@@ -61,7 +61,7 @@ extension BrokerShard {
     }
 }
 
-extension Message where Self == Admin.AuthenticateResponse {
+extension Message where Self == Authentication.AuthenticateResponse {
     fileprivate static func answer(_ message: [UInt8], isComplete: Bool) -> Self {
         .with { ($0.message, $0.isComplete) = (SharedBytes(message), isComplete) }
     }

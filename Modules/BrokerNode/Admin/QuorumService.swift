@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import ControllerNode
-internal import Metadata
 internal import Primitives
 internal import Transport
 internal import WireProtocol

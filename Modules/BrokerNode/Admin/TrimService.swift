@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
+internal import ClusterControl
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+internal import ClusterControl
 internal import Primitives
 
 extension AdminService {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import ClusterControl
 package import ControllerNode
-package import Metadata
 
 extension BrokerShard {
     /// The most elections in one command. Each may write two records, a command's records are committed together, and

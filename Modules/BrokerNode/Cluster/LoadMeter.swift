@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Metadata
+package import ClusterControl
 package import Primitives
 internal import StorageEngine
 

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import ClusterControl
 internal import ControllerNode
 package import Metadata
+internal import NodeRuntime
 internal import Primitives
 package import Settings
 internal import StorageEngine

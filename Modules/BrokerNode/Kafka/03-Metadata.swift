@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ClusterSecurity
 internal import Governance
 internal import KafkaProtocol
@@ -24,7 +25,7 @@ extension BrokerShard {
         let missing = wanted.filter { !refused.contains($0.reference) }.compactMap(\.name)
             .filter { !$0.isEmpty && image.topic(named: $0) == nil }
         guard mayCreate, !missing.isEmpty else { return answerMetadata(wanted, but: refused, request, context) }
-        create(Set(missing).filter { InternalTopic(rawValue: $0) == nil }.sorted(), for: context) { [self] wait in
+        create(Set(missing).filter { !InternalTopic.isInternal($0) }.sorted(), for: context) { [self] wait in
             // A failed creation is reported as an unknown topic or an invalid name.
             answerMetadata(wanted, but: refused, request, context, afterCreation: true, waitNanoseconds: wait)
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ClusterSecurity
 internal import ControllerNode
 internal import KafkaProtocol
-internal import Metadata
 
 extension BrokerShard {
     func createAcls(_ request: CreateAclsRequest, _ context: RequestContext) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ControllerNode
 internal import KafkaProtocol
-internal import Metadata
 internal import Primitives
 
 extension BrokerShard {

@@ -2,6 +2,7 @@
 
 internal import ControllerNode
 internal import KafkaProtocol
+internal import NodeRuntime
 internal import Primitives
 
 /// Why a connection is ended instead of answered.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import KafkaProtocol
-internal import Metadata
 
 // Error codes and remedies for changes to the cluster itself: leaders, replicas, brokers and features.
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import KafkaProtocol
-internal import Metadata
 
 extension AlterQuotaRefusal {
     var kafkaCode: ErrorCode {

@@ -2,6 +2,7 @@
 
 internal import ControllerNode
 internal import KafkaProtocol
+internal import NodeRuntime
 internal import Primitives
 
 /// A request in progress: its client, its version, and where its response goes.

@@ -2,6 +2,7 @@
 
 internal import ControllerNode
 internal import Metering
+internal import NodeRuntime
 internal import Primitives
 internal import StorageEngine
 

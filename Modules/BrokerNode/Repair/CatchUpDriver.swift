@@ -3,6 +3,7 @@
 internal import ControllerNode
 internal import DequeModule
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import StorageEngine
 internal import WireProtocol

@@ -124,7 +124,7 @@ extension BrokerShard {
             let ledger = LossLedger(partition: partition, shard: self)
             lossLedgers[partition.id] = ledger
             ledger.load()
-        case .audit, .usage, nil: break
+        case .audit, .portal, .schemas, .usage, nil: break
         }
     }
 }

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ControllerNode
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Replication
 internal import StorageEngine
@@ -197,7 +199,7 @@ extension Replicator {
     private func propose(_ asked: ArraySlice<(Partition, Replication.InSyncProposal)>) {
         let command = AlterPartitions(
             broker: shard.node.id, epoch: shard.brokerEpoch,
-            proposals: asked.map { Metadata.InSyncProposal($0.1, of: $0.0.id) })
+            proposals: asked.map { ClusterControl.InSyncProposal($0.1, of: $0.0.id) })
         shard.command(command) { [unowned self] result in
             let outcomes = InSyncOutcome.outcomes(of: result, count: asked.count)
             for ((partition, proposal), outcome) in zip(asked, outcomes) {
@@ -221,7 +223,7 @@ extension Replicator {
     }
 }
 
-extension Metadata.InSyncProposal {
+extension ClusterControl.InSyncProposal {
     fileprivate init(_ proposal: Replication.InSyncProposal, of partition: PartitionID) {
         self.init(
             partition: partition, leaderEpoch: proposal.leaderEpoch, partitionEpoch: proposal.partitionEpoch,
@@ -243,7 +245,7 @@ extension InSyncOutcome {
         }
     }
 
-    private init(_ answer: Result<Metadata.PartitionState, InSyncRefusal>) {
+    private init(_ answer: Result<ClusterControl.PartitionState, InSyncRefusal>) {
         self =
             switch answer {
             case .success(let state): .committed(state.partitionEpoch, inSync: state.inSyncReplicas)

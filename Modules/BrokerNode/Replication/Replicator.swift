@@ -2,6 +2,7 @@
 
 internal import ControllerNode
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Replication
 internal import Settings

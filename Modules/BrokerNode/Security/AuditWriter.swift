@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import ClusterSecurity
 internal import ControllerNode
 internal import DequeModule
 internal import FoundationEssentials
 internal import KafkaProtocol
-internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import RecordBatch
 internal import StorageEngine

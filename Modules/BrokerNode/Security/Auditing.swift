@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import ControllerNode
+internal import NodeRuntime
 internal import Primitives
 internal import Settings
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import ClusterSecurity
-internal import Crypto
+internal import Cryptography
 internal import FoundationEssentials
 internal import Metadata
 internal import Primitives
@@ -45,7 +45,7 @@ extension BrokerShard {
         _ message: [UInt8], by mechanism: SaslMechanism, of client: ClientIdentity,
         then answer: @escaping @Sendable (Principal?) -> Void
     ) {
-        let (proof, directory) = (SHA256.hash(data: message), image.security)
+        let (proof, directory) = (HashFunction.sha256.hash(message), image.security)
         if let user = node.httpLogins.user(provedBy: proof, in: directory, at: now) { return answer(user) }
         let isTaken = logins?.receive(message, by: SaslServer(mechanism, nonce: ""), for: self) { shard, checked in
             guard case .loggedIn(let user, _, let milliseconds) = shard.judge(checked, by: mechanism, of: client) else {
@@ -74,15 +74,15 @@ final class RecentLogins: Sendable {
         let end: Instant
     }
 
-    private let entries = Mutex<[SHA256Digest: Entry]>([:])
+    private let entries = Mutex<[[UInt8]: Entry]>([:])
 
-    fileprivate func user(provedBy proof: SHA256Digest, in directory: SecurityImage, at now: Instant) -> Principal? {
+    fileprivate func user(provedBy proof: [UInt8], in directory: SecurityImage, at now: Instant) -> Principal? {
         guard let entry = entries.withLock({ $0[proof] }), now < entry.end else { return nil }
         return entry.credentials == directory.credentials(of: entry.user.name).map(\.credential) ? entry.user : nil
     }
 
     fileprivate func remember(
-        _ user: Principal, provedBy proof: SHA256Digest, in directory: SecurityImage, until end: Instant
+        _ user: Principal, provedBy proof: [UInt8], in directory: SecurityImage, until end: Instant
     ) {
         let entry = Entry(user: user, credentials: directory.credentials(of: user.name).map(\.credential), end: end)
         entries.withLock { entries in

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ControllerNode
+internal import NodeRuntime
 internal import Settings
 internal import Transport
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
-internal import ControllerNode
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Settings
 internal import Synchronization

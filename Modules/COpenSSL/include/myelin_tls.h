@@ -5,6 +5,8 @@
 // The system's OpenSSL 3, imported only by `Transport`. Below are wrappers for macros that Swift cannot call, and a
 // custom BIO.
 #include <openssl/err.h>
+#include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
+internal import Cryptography
+internal import Text
 
 /// Identifies one audit record by writer, sequence and hash. A copy kept elsewhere can later prove it unchanged.
 public struct AuditLink: Codable, Hashable, Sendable {
@@ -48,12 +49,7 @@ public enum AuditSeal {
     private static let suffix = Array("\"}".utf8)
     private static let digitCount = 64
 
-    static func hash(of document: [UInt8]) -> String {
-        SHA256.hash(data: document).reduce(into: "") { text, byte in
-            if byte < 16 { text += "0" }
-            text += String(byte, radix: 16)
-        }
-    }
+    static func hash(of document: [UInt8]) -> String { HashFunction.sha256.hash(document).hexadecimal }
 
     static func add(_ hash: String, to document: [UInt8]) -> [UInt8] {
         precondition(document.last == UInt8(ascii: "}"), "an entry that is no JSON object")

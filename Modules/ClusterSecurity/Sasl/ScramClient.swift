@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Cryptography
+internal import Text
+
 /// The client's side of a SCRAM exchange, for our own tools and clients.
 public struct ScramClient: Sendable {
     public enum Fault: Error, Hashable, Sendable {
@@ -28,7 +31,7 @@ public struct ScramClient: Sendable {
     public mutating func answer(_ challenge: [UInt8]) throws(Fault) -> [UInt8] {
         let text = String(decoding: challenge, as: UTF8.self)
         guard let message = ScramMessage(text[...]), let nonce = message[0, "r"], nonce.hasPrefix(self.nonce),
-            nonce != self.nonce, let salt = message[1, "s"].flatMap(Base64.bytes),
+            nonce != self.nonce, let salt = message[1, "s"].flatMap(Base64.decodeCanonical),
             let iterations = message[2, "i"].flatMap({ Int32($0) }),
             (ScramCredential.iterationsMin...1_000_000).contains(iterations)
         else { throw .malformed }
@@ -39,12 +42,12 @@ public struct ScramClient: Sendable {
         let signature = mechanism.authenticationCode(signed, key: mechanism.hash(clientKey))
         serverSignature = mechanism.authenticationCode(
             signed, key: mechanism.authenticationCode("Server Key", key: salted))
-        return Array("\(unproved),p=\(Base64.text(zip(clientKey, signature).map { $0 ^ $1 }))".utf8)
+        return Array("\(unproved),p=\(Base64.encode(zip(clientKey, signature).map { $0 ^ $1 }))".utf8)
     }
 
     /// Checks that the server has the credential, too.
     public func verify(_ last: [UInt8]) throws(Fault) {
-        guard let value = ScramMessage(String(decoding: last, as: UTF8.self)[...])?[0, "v"].flatMap(Base64.bytes) else {
+        guard let value = ScramMessage(String(decoding: last, as: UTF8.self)[...])?[0, "v"].flatMap(Base64.decodeCanonical) else {
             throw .malformed
         }
         guard !serverSignature.isEmpty, constantTimeEqual(value, serverSignature) else { throw .serverNotProved }

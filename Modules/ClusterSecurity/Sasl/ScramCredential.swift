@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
-internal import CryptoExtras
+internal import Cryptography
 
 /// The stored form of a password: enough to verify it, but not enough to log in with (RFC 5802, section 3).
 public struct ScramCredential: Hashable, Sendable, Codable {
@@ -43,7 +42,7 @@ public struct ScramCredential: Hashable, Sendable, Codable {
 
     /// The secret for decoy credentials in a cluster whose first user has this credential. The controllers' random
     /// generator is unsuitable, because it also produces publicly visible ids.
-    public var decoySecret: [UInt8] { Array(SHA256.hash(data: storedKey + serverKey)) }
+    public var decoySecret: [UInt8] { HashFunction.sha256.hash(storedKey + serverKey) }
 
     /// Whether the password is the one that this was derived from.
     func verifies(password: String, _ mechanism: SaslMechanism) -> Bool {
@@ -55,36 +54,18 @@ public struct ScramCredential: Hashable, Sendable, Codable {
 
 extension SaslMechanism {
     /// The output size of the mechanism's hash function.
-    public var keyByteCount: Int { self == .scramSHA512 ? 64 : 32 }
+    public var keyByteCount: Int { hashFunction.byteCount }
 
-    func hash(_ bytes: [UInt8]) -> [UInt8] {
-        self == .scramSHA512 ? Array(SHA512.hash(data: bytes)) : Array(SHA256.hash(data: bytes))
-    }
+    private var hashFunction: HashFunction { self == .scramSHA512 ? .sha512 : .sha256 }
+
+    func hash(_ bytes: [UInt8]) -> [UInt8] { hashFunction.hash(bytes) }
 
     func authenticationCode(_ text: String, key: [UInt8]) -> [UInt8] {
-        let (key, bytes) = (SymmetricKey(data: key), Array(text.utf8))
-        return self == .scramSHA512
-            ? Array(HMAC<SHA512>.authenticationCode(for: bytes, using: key))
-            : Array(HMAC<SHA256>.authenticationCode(for: bytes, using: key))
+        hashFunction.authenticationCode(of: Array(text.utf8), key: key)
     }
 
     func saltedPassword(_ password: String, salt: [UInt8], iterations: Int32) -> [UInt8] {
         precondition(Self.scram.contains(self), "\(rawValue) has no salted password")
-        do {
-            let key = try KDF.Insecure.PBKDF2.deriveKey(
-                from: Array(password.utf8), salt: salt, using: self == .scramSHA512 ? .sha512 : .sha256,
-                outputByteCount: keyByteCount, unsafeUncheckedRounds: Int(iterations))
-            return unsafe key.withUnsafeBytes { unsafe [UInt8]($0) }
-        } catch {
-            preconditionFailure("PBKDF2 with \(iterations) iterations: \(error)")
-        }
+        return hashFunction.derivedKey(from: password, salt: salt, iterations: iterations)
     }
-}
-
-/// Compares in constant time, so that timing does not reveal how many bytes match.
-func constantTimeEqual(_ left: [UInt8], _ right: [UInt8]) -> Bool {
-    guard left.count == right.count else { return false }
-    var difference: UInt8 = 0
-    for (one, other) in zip(left, right) { difference |= one ^ other }
-    return difference == 0
 }

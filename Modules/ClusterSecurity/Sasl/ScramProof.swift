@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Cryptography
+internal import Text
+
 /// A SCRAM exchange between the server's challenge and the client's proof (RFC 5802, section 5).
 struct ScramProof: Sendable {
     /// The client's first message.
@@ -38,15 +41,15 @@ struct ScramProof: Sendable {
     let credential: ScramCredential
     let isKnown: Bool
 
-    var challenge: String { "r=\(nonce),s=\(Base64.text(credential.salt)),i=\(credential.iterations)" }
+    var challenge: String { "r=\(nonce),s=\(Base64.encode(credential.salt)),i=\(credential.iterations)" }
 
     func check(_ text: String) -> SaslServer.Step {
         func refuse(_ reason: SaslRefusal) -> SaslServer.Step { .refused(user: first.user, reason) }
         // The proof is the last attribute and signs everything before it.
         guard let comma = text.utf8.lastIndex(of: UInt8(ascii: ",")), let message = ScramMessage(text[..<comma]),
             let binding = message[0, "c"], let nonce = message[1, "r"],
-            let proof = ScramMessage(text[text.utf8.index(after: comma)...])?[0, "p"].flatMap(Base64.bytes),
-            proof.count == mechanism.keyByteCount, binding == Base64.text(Array(first.flags.utf8))
+            let proof = ScramMessage(text[text.utf8.index(after: comma)...])?[0, "p"].flatMap(Base64.decodeCanonical),
+            proof.count == mechanism.keyByteCount, binding == Base64.encode(Array(first.flags.utf8))
         else { return refuse(.malformed) }
         // librdkafka before 2.6.1 prepends its own nonce a second time.
         guard [self.nonce, first.nonce + self.nonce].contains(nonce) else { return refuse(.wrongNonce) }
@@ -56,7 +59,7 @@ struct ScramProof: Sendable {
         let isRight = constantTimeEqual(mechanism.hash(clientKey), credential.storedKey)
         guard isKnown else { return refuse(.unknownUser) }
         guard isRight else { return refuse(.wrongSecret) }
-        let answer = Base64.text(mechanism.authenticationCode(signed, key: credential.serverKey))
+        let answer = Base64.encode(mechanism.authenticationCode(signed, key: credential.serverKey))
         return .authenticated(.user(first.user), message: Array("v=\(answer)".utf8))
     }
 }

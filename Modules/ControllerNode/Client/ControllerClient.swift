@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import ClusterControl
 public import Metadata
 public import Primitives
 public import Transport

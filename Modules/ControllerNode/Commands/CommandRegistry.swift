@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 internal import FoundationEssentials
-internal import Metadata
 internal import Primitives
 internal import WireProtocol
 

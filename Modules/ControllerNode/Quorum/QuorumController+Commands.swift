@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import ClusterControl
 internal import Consensus
-public import Metadata
+internal import Metadata
 public import Primitives
 internal import RecordBatch
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterControl
 public import Consensus
 public import Metadata
 public import Primitives

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 
 /// Logs the changes that an operator looks for after a failure.

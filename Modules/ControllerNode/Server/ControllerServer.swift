@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import Consensus
 internal import Foundation
 public import Metadata
+public import NodeRuntime
 public import Primitives
 public import Settings
 public import StorageEngine

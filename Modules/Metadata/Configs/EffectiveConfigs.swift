@@ -42,7 +42,7 @@ public struct EffectiveConfigs: Sendable {
     }
 
     /// - Parameter settings: The settings with the dynamic overrides already applied.
-    init(settings: BrokerSettings) {
+    package init(settings: BrokerSettings) {
         self.settings = settings
         image = MetadataImage()
     }
@@ -98,7 +98,7 @@ public struct EffectiveConfigs: Sendable {
         }
     }
 
-    func topicEntries(overrides: [(name: String, value: String)]) -> [ConfigEntry] {
+    package func topicEntries(overrides: [(name: String, value: String)]) -> [ConfigEntry] {
         SettingsTable.topic.definitions.map { definition in
             entry(definition, override: overrides.first { $0.name == definition.name }?.value)
         }

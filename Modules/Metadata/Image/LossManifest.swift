@@ -152,7 +152,7 @@ extension LossManifest {
 
     /// Adds an account. One that is already covered changes nothing, a wider one replaces the replica's earlier
     /// account, and a second truncation is merged into the first.
-    mutating func add(_ account: ReplicaAccount) {
+    package mutating func add(_ account: ReplicaAccount) {
         if let mark = account.highWatermark { highWatermark = max(highWatermark ?? mark, mark) }
         guard let place = accounts.firstIndex(where: { $0.replica == account.replica }) else {
             accounts.append(account)
@@ -162,7 +162,7 @@ extension LossManifest {
     }
 
     /// Adds the groups that are not listed yet. A listed group keeps the offset that was reported first.
-    mutating func add(_ touched: [TouchedGroup], leftOutCount: Int32) {
+    package mutating func add(_ touched: [TouchedGroup], leftOutCount: Int32) {
         let known = Set(groups.map(\.group))
         let new = touched.filter { !known.contains($0.group) }
         let room = max(0, Self.groupCountMax - groups.count)

@@ -149,3 +149,11 @@ extension TopicDelta {
         self.init(name: new.name, id: new.id, isNew: old == nil, partitions: partitions)
     }
 }
+
+/// A topic that is gone.
+public struct DeletedTopic: Hashable, Sendable, Codable {
+    public let name: String
+    public let id: TopicID
+
+    package init(name: String, id: TopicID) { (self.name, self.id) = (name, id) }
+}

@@ -2,7 +2,7 @@
 
 public import ClusterSecurity
 public import Governance
-internal import HashTreeCollections
+package import HashTreeCollections
 public import Primitives
 
 /// A topic and all its partitions.
@@ -15,21 +15,21 @@ public struct TopicImage: Hashable, Sendable {
 
 /// One partition as of the image.
 public struct PartitionImage: Hashable, Sendable {
-    public internal(set) var replicas: [NodeID]
-    public internal(set) var inSyncReplicas: [NodeID]
+    public package(set) var replicas: [NodeID]
+    public package(set) var inSyncReplicas: [NodeID]
     /// `.none` while no replica that may lead is live.
-    public internal(set) var leader: NodeID
-    public internal(set) var leaderEpoch: LeaderEpoch
-    public internal(set) var partitionEpoch: PartitionEpoch
+    public package(set) var leader: NodeID
+    public package(set) var leaderEpoch: LeaderEpoch
+    public package(set) var partitionEpoch: PartitionEpoch
     /// Replicas that are out of sync but have every acknowledged record, because none was acknowledged since they left
     /// the in-sync set (KIP-966).
-    public internal(set) var eligibleLeaderReplicas: [NodeID]
+    public package(set) var eligibleLeaderReplicas: [NodeID]
     /// The last leader of a leaderless partition; `.none` while it has a leader.
-    public internal(set) var lastKnownLeader: NodeID
+    public package(set) var lastKnownLeader: NodeID
     /// The `replicas` that a running reassignment adds.
-    public internal(set) var addingReplicas: [NodeID]
+    public package(set) var addingReplicas: [NodeID]
     /// The `replicas` that are removed when the reassignment completes.
-    public internal(set) var removingReplicas: [NodeID]
+    public package(set) var removingReplicas: [NodeID]
 
     public var isReassigning: Bool { !addingReplicas.isEmpty || !removingReplicas.isEmpty }
 
@@ -65,7 +65,7 @@ public struct TopicCatalog: Equatable, Sendable {
 /// - SeeAlso: docs/formats/metadata.md
 public struct MetadataImage: Equatable, Sendable {
     public internal(set) var catalog = TopicCatalog()
-    var configs: TreeDictionary<ConfigResource, TreeDictionary<String, String>> = [:]
+    package var configs: TreeDictionary<ConfigResource, TreeDictionary<String, String>> = [:]
     var brokersByID: TreeDictionary<NodeID, BrokerRecord> = [:]
     var featureLevels: TreeDictionary<String, Int16> = [:]
     /// Names with `.` or `_`, by `TopicName.collisionKey`.
@@ -103,7 +103,7 @@ public struct MetadataImage: Equatable, Sendable {
     public func partition(_ id: PartitionID) -> PartitionImage? { catalog.partition(id) }
 
     /// The existing topic whose name equals `name` if `.` and `_` are treated as the same.
-    func topicName(collidingWith name: String) -> String? {
+    package func topicName(collidingWith name: String) -> String? {
         TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
     }
 
@@ -124,7 +124,7 @@ public struct MetadataImage: Equatable, Sendable {
     public func partitions(on broker: NodeID) -> [PartitionID] { holdings[broker]?.partitions() ?? [] }
 
     /// Topics with a replica on the broker, in no order.
-    func topics(on broker: NodeID) -> [TopicImage] {
+    package func topics(on broker: NodeID) -> [TopicImage] {
         guard let held = holdings[broker]?.topics else { return [] }
         return held.compactMap { catalog.topics[$0] }
     }
@@ -138,7 +138,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// Partitions that satisfy `isWanted`, in order of their ids.
     ///
     /// - Complexity: O(partitions of the cluster).
-    func partitions(where isWanted: (PartitionImage) -> Bool) -> [PartitionID] {
+    package func partitions(where isWanted: (PartitionImage) -> Bool) -> [PartitionID] {
         var wanted: [PartitionID] = []
         for topic in catalog.topics.values {
             for (position, partition) in topic.partitions.enumerated() where isWanted(partition) {
@@ -210,7 +210,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// - Complexity: O(1).
     public func partitionCount(ofTenant tenant: String) -> Int { partitionCountsByTenant[tenant] ?? 0 }
 
-    func hasQuotas(_ entity: QuotaEntity) -> Bool { quotasByEntity[entity] != nil }
+    package func hasQuotas(_ entity: QuotaEntity) -> Bool { quotasByEntity[entity] != nil }
 
     func hasOtherQuotas(_ entity: QuotaEntity, than other: MetadataImage) -> Bool {
         quotasByEntity[entity] != other.quotasByEntity[entity]

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import SchemaRegistry
+internal import Text
 internal import Usage
 
 /// A JSON object that the API takes or gives.

@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
 internal import SchemaRegistry
+internal import Text
 
 /// Decodes request bodies of one type, and explains what is wrong with invalid ones.
 struct BodyReader<Body: APIBody>: Sendable {
@@ -41,7 +42,7 @@ struct BodyReader<Body: APIBody>: Sendable {
         }
     }
 
-    private func problem(_ error: SchemaError, _ value: JSONValue) -> Problem {
+    private func problem(_ error: ParseError, _ value: JSONValue) -> Problem {
         guard case .object(let members) = value else { return Problem(.unprocessableContent, "the body is no object") }
         if case .array(let required)? = document["required"] {
             for case .string(let name) in required where value[name] == nil {

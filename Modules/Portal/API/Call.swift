@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 internal import Transport
 
 /// One request to the API.
@@ -52,7 +53,7 @@ struct Call: Sendable {
     var host: String { context.host }
 
     /// A service that refuses the edit if the row's version differs from the client's `If-Match`.
-    func editing<R: Governance.Row>(_ type: R.Type, _ id: String) -> PortalService {
+    func editing<R: Tenancy.Row>(_ type: R.Type, _ id: String) -> PortalService {
         guard let version = request.headers[.ifMatch], version != "*" else { return service }
         return service.under(
             ChangeTerms(key: key, type, id, hasVersion: version.filter { $0 != "\"" }))
@@ -60,7 +61,7 @@ struct Call: Sendable {
 
     /// The stored result of an earlier request with the same `Idempotency-Key`; nil for a first attempt. Routes use it
     /// where running the checks again would fail because the first attempt succeeded.
-    func repeated<R: Governance.Row>(_ type: R.Type) async throws -> R? {
+    func repeated<R: Tenancy.Row>(_ type: R.Type) async throws -> R? {
         guard let key else { return nil }
         return try await service.store.read { try key.answer(type, in: $0) }
     }

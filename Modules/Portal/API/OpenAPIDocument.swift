@@ -6,6 +6,7 @@ internal import Hummingbird
 internal import NIOCore
 internal import OrderedCollections
 internal import SchemaRegistry
+internal import Text
 
 /// The OpenAPI 3.1 document, generated from the table of routes.
 struct OpenAPIDocument: Reply {

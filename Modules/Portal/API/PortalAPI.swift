@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 internal import NIOCore
 internal import SchemaRegistry
+internal import Tenancy
 
 /// The API for programs, under `/api/v1`.
 struct PortalAPI: Sendable {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import MyelinClient
 internal import NIOCore
 internal import SchemaRegistry
 internal import Tables
+internal import Tenancy
 internal import Transport
 internal import UsageStore
 internal import WireProtocol

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import Primitives
+internal import Tenancy
 internal import WireProtocol
 
 extension ClientApplication: Provisionable {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 
 extension ClusterEnvironment {
     private static let partitionCountMax = 64

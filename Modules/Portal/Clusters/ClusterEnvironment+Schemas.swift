@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Text
 internal import WireProtocol
 
 extension ClusterEnvironment {

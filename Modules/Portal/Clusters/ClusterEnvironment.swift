@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import ClusterSecurity
-internal import Governance
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 internal import Transport
 internal import UsageStore
 internal import WireProtocol

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import Logging
 internal import Primitives
 internal import Tables
+internal import Tenancy
 internal import WireProtocol
 
 /// Background work: applies rows that a crashed portal or an unreachable cluster left pending, ends expired access,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 
 /// A row that describes the desired state of something in a cluster.
 protocol Provisionable: ProvisionedRow {

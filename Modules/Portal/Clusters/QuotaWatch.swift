@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Tables
+internal import Tenancy
 
 /// Requests a cluster's quotas anew where they differ from the tenants' rows: after a tenant was slowed or deleted, or
 /// when the environment is new.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
+internal import Cryptography
 internal import FoundationEssentials
-internal import Governance
 internal import Primitives
+internal import Tenancy
+internal import Text
 internal import Transport
 
 /// Sends notifications to tenants' webhooks, signed as https://www.standardwebhooks.com specifies.
@@ -65,11 +66,9 @@ struct WebhookMessenger: Sendable {
 
     /// `v1,` and the HMAC-SHA256 of id, time and body with points between, in Base64.
     static func signature(of body: [UInt8], id: String, time: String, secret: String) -> String {
-        let key = Data(base64Encoded: String(secret.dropFirst(secretPrefix.count))) ?? Data()
+        let key = Base64.decode(String(secret.dropFirst(secretPrefix.count))) ?? []
         let signed = Array("\(id).\(time).".utf8) + body
-        return "v1,"
-            + Data(HMAC<SHA256>.authenticationCode(for: signed, using: SymmetricKey(data: key)))
-            .base64EncodedString()
+        return "v1," + Base64.encode(HashFunction.sha256.authenticationCode(of: signed, key: key))
     }
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 package import Primitives
+internal import Tenancy
 internal import Usage
 
 /// Reads the period of an audit as people type it.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import FoundationEssentials
 internal import MyelinClient
 internal import Primitives

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 internal import Usage
 
 /// Percentages are texts, such as `"99.99"`, so that no client rounds them.

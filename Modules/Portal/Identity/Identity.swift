@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Cryptography
 internal import HTTPTypes
 internal import Hummingbird
 internal import Primitives
+internal import Tenancy
 
 /// The session of a signed-in browser.
 struct Session: Sendable {
@@ -74,7 +75,7 @@ struct Identity: Sendable {
     func isGenuine(_ request: Request, csrfToken token: String?, in session: Session? = nil) -> Bool {
         let visitor = request.cookies[visitorName]?.value ?? ""
         guard let token, session != nil || !visitor.isEmpty else { return false }
-        return Secret.isEqual((session?.csrfToken ?? Self.csrfToken(visitor)).utf8, token.utf8)
+        return constantTimeEqual((session?.csrfToken ?? Self.csrfToken(visitor)).utf8, token.utf8)
     }
 
     func cookie(_ name: String, _ value: String, maxAge: Int?) -> Cookie {

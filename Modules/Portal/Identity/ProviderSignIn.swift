@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
+internal import Cryptography
 internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
+internal import Text
 
 /// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).
 ///
@@ -28,8 +29,7 @@ struct ProviderSignIn: Sendable {
 
     private func begin(_ request: Request, _ context: PortalContext) async throws -> Response {
         let (state, nonce, verifier) = (Secret.random(count: 32), Secret.random(count: 32), Secret.random(count: 64))
-        let challenge = Data(SHA256.hash(data: Array(verifier.utf8))).base64EncodedString()
-            .filter { $0 != "=" }.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 }
+        let challenge = Base64.encodeURLSafe(HashFunction.sha256.hash(verifier.utf8))
         let url = try await asking {
             try await provider.authorizationURL([
                 ("response_type", "code"), ("client_id", provider.settings.clientID), ("redirect_uri", redirectURL),
@@ -47,7 +47,7 @@ struct ProviderSignIn: Sendable {
         let remembered = request.cookies[cookieName]?.value.split(separator: ".").map(String.init) ?? []
         let query = request.uri.queryParameters
         guard remembered.count == 3, let state = query["state"], let code = query["code"],
-            Secret.isEqual(state.utf8, remembered[0].utf8)
+            constantTimeEqual(state.utf8, remembered[0].utf8)
         else { throw HTTPError(.badRequest, message: "the sign-in was broken off, or took too long: begin it again") }
         let person = try await asking {
             try await provider.person(

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import Ledger
 internal import Logging
 internal import Metering
 internal import OrderedCollections
 internal import Primitives
+internal import Tenancy
 internal import Usage
 internal import UsageStore
 internal import WireProtocol

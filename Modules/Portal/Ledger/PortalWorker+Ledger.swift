@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Ledger
 internal import Logging
 internal import Primitives
+internal import Tenancy
 internal import Usage
 internal import UsageStore
 

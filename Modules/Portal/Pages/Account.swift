@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Hummingbird
+internal import Tenancy
 
 private struct AccountPage: Sendable {
     struct Token: Sendable {

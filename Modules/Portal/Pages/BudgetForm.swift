@@ -2,6 +2,7 @@
 
 internal import Governance
 internal import Ledger
+internal import Tenancy
 
 extension PortalPages {
     /// The form takes rates in MB, and the budget holds them in bytes.

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import Ledger
 internal import Metering
 internal import Primitives
+internal import Tenancy
 internal import Usage
 internal import WireProtocol
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
+internal import Tenancy
 
 // The sign-in and registration pages.
 extension PortalPages {

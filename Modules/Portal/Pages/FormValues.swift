@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Hummingbird
+internal import Tenancy
 
 /// What a browser sent in a query or a form, by name.
 package struct FormValues: Sendable {

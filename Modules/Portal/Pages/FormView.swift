@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 
 /// A form, as its template shows it.
 struct FormView: Sendable {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
+internal import Tenancy
 
 /// A button that submits a form without fields.
 struct PostButton: Sendable {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 internal import Transport
 
 /// The key of an application and example programs that use it. It is shown only once.

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
 internal import SchemaRegistry
+internal import Tenancy
 
 /// The form that proposes a schema, with the result of the check beside it.
 private struct ProposalPage: Sendable {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
 internal import SchemaRegistry
+internal import Tenancy
 internal import Transport
 
 /// What a topic's page says about its schemas.

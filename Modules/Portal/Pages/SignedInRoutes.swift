@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import Tenancy
 internal import Transport
 
 /// A page request of a signed-in user.

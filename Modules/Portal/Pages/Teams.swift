@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
+internal import Tenancy
 
 private struct TeamsView: Sendable {
     let teams: [HomeView.Team]

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
+internal import Tenancy
 
 // The forms that create a topic, edit it, and ask for access to it.
 extension PortalPages {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
+internal import Tenancy
 internal import Transport
 
 private struct TopicPage: Sendable {

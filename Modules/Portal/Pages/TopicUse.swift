@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Ledger
 internal import Metering
 internal import Primitives
+internal import Tenancy
 internal import Usage
 
 /// The parts of a topic's page that come from its usage. A part is nil if the account may not see it.

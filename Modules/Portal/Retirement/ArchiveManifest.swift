@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import Primitives
 internal import Usage
-internal import WireProtocol
 
 /// All of an archived topic but its records. It is written last, so an archive that has it is complete.
 struct ArchiveManifest: Codable, Sendable {

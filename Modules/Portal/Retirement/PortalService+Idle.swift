@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import Ledger
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Tenancy
 internal import Usage
 internal import UsageStore
-internal import WireProtocol
 
 /// Something that no client has used for a while.
 struct IdleThing: Sendable {

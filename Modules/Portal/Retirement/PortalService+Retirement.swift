@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
 internal import Primitives
+internal import Tenancy
 internal import WireProtocol
 
 extension PortalService {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 
 extension PortalWorker {
     /// Copying has its own task, so that a large archive does not delay the return of a hidden topic.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
-internal import Governance
+internal import AdminProtocol
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 internal import WireProtocol
 
 extension Retirement: Provisionable {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import ClusterSecurity
 internal import FoundationEssentials
-internal import Governance
 internal import MyelinClient
 internal import Primitives
+internal import Tenancy
 internal import Usage
 internal import UsageStore
 internal import WireProtocol
@@ -119,7 +120,7 @@ private struct UsageIsSilent: Error, CustomStringConvertible {
 }
 
 extension TopicPartition {
-    fileprivate static let audit = TopicPartition(topic: "__audit", partition: PartitionIndex(0))
+    fileprivate static let audit = InternalTopic.audit.firstPartition
 }
 
 extension ClusterEnvironment {

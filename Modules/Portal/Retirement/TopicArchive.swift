@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import FoundationEssentials
-internal import Governance
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import SchemaRegistry
+internal import Tenancy
 internal import WireProtocol
 
 /// The copy of a retired topic, in a topic of the platform: the same partitions, and one more for the manifest.

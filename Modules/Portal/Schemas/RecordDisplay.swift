@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 
 /// A record prepared for display.
 struct SeenRecord: Sendable {

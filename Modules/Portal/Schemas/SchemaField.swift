@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import SchemaRegistry
+internal import Text
 
 /// One row in the table of a schema's fields.
 package struct SchemaField: Hashable, Sendable {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 
 /// The part of an environment's schema registry that one account may read.
 ///
@@ -52,7 +53,7 @@ struct VisibleRegistry: Sendable {
         while let key = pending.popLast() {
             guard checked.insert(key).inserted else { continue }
             guard checked.count <= SchemaLimits().referenceCountMax else {
-                throw SchemaError("The schema refers to more than \(SchemaLimits().referenceCountMax) others.")
+                throw ParseError("The schema refers to more than \(SchemaLimits().referenceCountMax) others.")
             }
             guard let version = try await visibleVersion(key) else {
                 throw TenancyRefusal.invalid(

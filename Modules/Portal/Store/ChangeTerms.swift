@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import Governance
 internal import Primitives
 internal import Synchronization
+internal import Tenancy
 
 /// The conditions that a client puts on a change: apply it only once (`Idempotency-Key`), or only to the version that
 /// the client has read (`If-Match`).
@@ -25,7 +25,7 @@ final class ChangeTerms: Sendable {
     }
 
     /// The terms of a client that has seen one version of a row.
-    convenience init<R: Governance.Row>(key: RequestKey?, _ type: R.Type, _ id: String, hasVersion version: String) {
+    convenience init<R: Tenancy.Row>(key: RequestKey?, _ type: R.Type, _ id: String, hasVersion version: String) {
         self.init(key: key) { draft in
             guard let row = try draft.find(type, id) else { return }
             guard try row.version() == version else { throw StaleVersion() }
@@ -90,7 +90,7 @@ struct RequestKey: Sendable {
     }
 
     /// What was decided on a request that has a key.
-    private struct KeyedRequest: Governance.Row {
+    private struct KeyedRequest: Tenancy.Row {
         static let kind = "keyed"
         var id: String
         var account: String
@@ -104,7 +104,7 @@ struct RequestKey: Sendable {
     }
 }
 
-extension Governance.Row {
+extension Tenancy.Row {
     /// A hash of the row's content, used as its ETag.
     func version() throws -> String {
         String(Secret.hash(Array(try json())).prefix(16))

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-package import Governance
 internal import Primitives
 package import Tables
+package import Tenancy
 
 /// The rows of the portal: accounts, tenants, topics, requests.
 package struct TenancyStore: Sendable {
@@ -15,7 +15,7 @@ package struct TenancyStore: Sendable {
 
     package static func settings(indexPath: String) -> TableSettings {
         TableSettings(
-            topic: "_portal", indexPath: indexPath,
+            topic: InternalTopic.portal.name, indexPath: indexPath,
             indexedMembers: [
                 "account", "application", "createdBy", "decider", "expiresAt", "month", "nextAttemptAt", "state",
                 "tenant",
@@ -90,7 +90,7 @@ package struct StoredRows: Rows {
 }
 
 extension TableChange {
-    fileprivate init(_ changes: some Sequence<(key: RowKey, value: (any Governance.Row)?)>) throws {
+    fileprivate init(_ changes: some Sequence<(key: RowKey, value: (any Tenancy.Row)?)>) throws {
         self.init(
             try changes.map { key, row in
                 let document = try row.map { String(decoding: try $0.json(), as: UTF8.self) }

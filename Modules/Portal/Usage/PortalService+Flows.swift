@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import Ledger
+internal import Tenancy
 internal import Usage
 internal import UsageStore
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import Logging
 internal import Metering
 internal import Primitives
 internal import Usage
 internal import UsageStore
-internal import WireProtocol
 
 extension PortalWorker {
     /// A gap is counted again when two checks in a row have seen it. By then a leader that has handed the partition

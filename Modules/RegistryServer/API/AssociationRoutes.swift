@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
+internal import Text
 
 extension Route {
     /// Which subjects a topic has. The namespace `-` stands for every cluster.
@@ -38,18 +39,18 @@ extension Route {
         let body = try call.body()
         let context = call["context"].map { ContextName($0) } ?? call.context
         let requests: [(association: Association, schema: Registration?)]
-        do throws(SchemaError) {
-            requests = try JSONFields(body).list("associations") { link throws(SchemaError) in
+        do throws(ParseError) {
+            requests = try JSONFields(body).list("associations") { link throws(ParseError) in
                 var association = try Association(resource: body, link: link, in: context)
                 association.resourceID = call.parameters["{resource}"] ?? association.resourceID
                 let fields = try JSONFields(link)
-                var schema = try fields["schema"].map { json throws(SchemaError) in
+                var schema = try fields["schema"].map { json throws(ParseError) in
                     try Registration(json, under: association.subject)
                 }
                 schema?.normalizes = try fields.boolean("normalize") ?? false
                 return (association, schema)
             }
-            guard (1...2).contains(requests.count) else { throw SchemaError("Name one or two associations.") }
+            guard (1...2).contains(requests.count) else { throw ParseError("Name one or two associations.") }
         } catch {
             throw RegistryRefusal.invalidAssociation(error)
         }

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
+internal import Text
 
 extension Route {
     /// Without a subject, a path is about the context.

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
+internal import Text
 internal import Transport
 
 /// One request of the REST API, as its route sees it.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import SchemaRegistry
+internal import Text
 
 /// One method on one path of the REST API.
 struct Route: Sendable {

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
+internal import Text
 
 extension Route {
     /// Schemas by their id or guid, whatever subject they are under.

@@ -3,6 +3,7 @@
 internal import ClusterSecurity
 internal import Primitives
 internal import SchemaRegistry
+internal import Text
 
 extension Route {
     static let subjects = [

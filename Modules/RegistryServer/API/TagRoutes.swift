@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import SchemaRegistry
+internal import Text
 
 extension Route {
     static let tags = [

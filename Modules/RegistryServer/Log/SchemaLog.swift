@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminClient
+internal import AdminProtocol
 internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import SchemaRegistry
 internal import Synchronization
+internal import Text
 internal import WireProtocol
 
 /// Follows `_schemas` into an image in memory, and appends to it.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Reads one value in Avro's binary encoding.
 struct AvroDecoder {
@@ -22,27 +23,27 @@ struct AvroDecoder {
     }
 
     /// Decodes one value, which must use all of the bytes.
-    mutating func decode(_ type: AvroType) throws(SchemaError) -> JSONValue {
+    mutating func decode(_ type: AvroType) throws(ParseError) -> JSONValue {
         let value = try read(type)
         guard reader.isAtEnd else {
-            throw SchemaError(
+            throw ParseError(
                 "\(reader.remaining) bytes are left after the value, which ends at byte \(reader.position).")
         }
         return value
     }
 
-    private mutating func read(_ type: AvroType) throws(SchemaError) -> JSONValue {
+    private mutating func read(_ type: AvroType) throws(ParseError) -> JSONValue {
         depth += 1
         defer { depth -= 1 }
         guard depth <= Self.depthMax else {
-            throw SchemaError("Values are nested deeper than \(Self.depthMax) levels.")
+            throw ParseError("Values are nested deeper than \(Self.depthMax) levels.")
         }
         switch type.form {
         case .primitive(let primitive): return try read(primitive)
         case .array(let type):
             var elements: [JSONValue] = []
             while let count = try Self.checked(reader.readAvroBlockCount()) {
-                for _ in 0..<count { elements.append(try SchemaError.within("\(elements.count)", read(type))) }
+                for _ in 0..<count { elements.append(try ParseError.within("\(elements.count)", read(type))) }
             }
             return .array(elements)
         case .map(let type): return .object(try readEntries(type))
@@ -54,12 +55,12 @@ struct AvroDecoder {
             let branch = branches[Int(index)]
             if case .primitive(.null) = branch.form { return .null }
             let name = branch.form.name(among: definitions)
-            return .object([JSONMember(name, try SchemaError.within(name, read(branch)))])
+            return .object([JSONMember(name, try ParseError.within(name, read(branch)))])
         case .named(let place): return try read(definitions[place])
         }
     }
 
-    private mutating func read(_ primitive: AvroPrimitive) throws(SchemaError) -> JSONValue {
+    private mutating func read(_ primitive: AvroPrimitive) throws(ParseError) -> JSONValue {
         switch primitive {
         case .null:
             try countByteFreeValue()
@@ -84,7 +85,7 @@ struct AvroDecoder {
         }
     }
 
-    private mutating func read(_ definition: AvroDefinition) throws(SchemaError) -> JSONValue {
+    private mutating func read(_ definition: AvroDefinition) throws(ParseError) -> JSONValue {
         switch definition.body {
         case .record(let fields, _):
             try countByteFreeValue()
@@ -92,7 +93,7 @@ struct AvroDecoder {
             members.reserveCapacity(fields.count)
             for field in fields {
                 members.append(
-                    JSONMember(field.name, try SchemaError.within(field.name, read(field.type))))
+                    JSONMember(field.name, try ParseError.within(field.name, read(field.type))))
             }
             return .object(members)
         case .enumeration(let symbols, _):
@@ -108,13 +109,13 @@ struct AvroDecoder {
     }
 
     /// If a key is repeated, its last value wins, as in the maps of client languages.
-    private mutating func readEntries(_ type: AvroType) throws(SchemaError) -> [JSONMember] {
+    private mutating func readEntries(_ type: AvroType) throws(ParseError) -> [JSONMember] {
         var members: [JSONMember] = []
         var places: [MapKey: Int] = [:]
         while let count = try Self.checked(reader.readAvroBlockCount()) {
             for _ in 0..<count {
                 let key = try readString()
-                let value = try SchemaError.within(key, read(type))
+                let value = try ParseError.within(key, read(type))
                 if let place = places[MapKey(key)] {
                     members[place].value = value
                 } else {
@@ -128,35 +129,35 @@ struct AvroDecoder {
 
     // MARK: Bytes
 
-    private mutating func readInteger() throws(SchemaError) -> Int64 {
+    private mutating func readInteger() throws(ParseError) -> Int64 {
         try Self.checked(reader.readVarint64())
     }
 
-    private mutating func readString() throws(SchemaError) -> String {
+    private mutating func readString() throws(ParseError) -> String {
         let count = Int(try readInteger())
         return try Self.checked(reader.readString(count: count))
     }
 
     /// Each byte becomes the character with its number.
-    private mutating func readBytes(count: Int) throws(SchemaError) -> JSONValue {
+    private mutating func readBytes(count: Int) throws(ParseError) -> JSONValue {
         let bytes = try Self.checked(reader.readBytes(count: count))
         var text = ""
         text.unicodeScalars.append(contentsOf: bytes.array.lazy.map { Unicode.Scalar($0) })
         return .string(text)
     }
 
-    private mutating func countByteFreeValue() throws(SchemaError) {
+    private mutating func countByteFreeValue() throws(ParseError) {
         byteFreeValuesLeft -= 1
         guard byteFreeValuesLeft >= 0 else { throw invalid("The value has too many elements that take no bytes.") }
     }
 
     private static func checked<Result>(
         _ part: @autoclosure () throws(DecodeError) -> Result
-    ) throws(SchemaError) -> Result {
+    ) throws(ParseError) -> Result {
         do {
             return try part()
         } catch {
-            throw SchemaError(describe(error))
+            throw ParseError(describe(error))
         }
     }
 
@@ -169,8 +170,8 @@ struct AvroDecoder {
         }
     }
 
-    private func invalid(_ message: String) -> SchemaError {
-        SchemaError("\(message) That is before byte \(reader.position).")
+    private func invalid(_ message: String) -> ParseError {
+        ParseError("\(message) That is before byte \(reader.position).")
     }
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Tells whether the defaults of fields are values of their types.
 struct AvroDefaultCheck {
     /// The remaining budget. A value is compared with each type of a union, which multiplies when unions are nested. A

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Writes values in Avro's binary encoding, from its JSON one.
 struct AvroEncoder {
@@ -11,20 +12,20 @@ struct AvroEncoder {
 
     init(definitions: [AvroDefinition]) { self.definitions = definitions }
 
-    mutating func encode(_ value: JSONValue, as type: AvroType) throws(SchemaError) {
+    mutating func encode(_ value: JSONValue, as type: AvroType) throws(ParseError) {
         switch (type.form, value) {
         case (.primitive(let primitive), _): try encode(value, as: primitive)
         case (.array(let type), .array(let elements)):
             if !elements.isEmpty { writer.writeVarint64(Int64(elements.count)) }
             for (index, element) in elements.enumerated() {
-                try SchemaError.within("\(index)", encode(element, as: type))
+                try ParseError.within("\(index)", encode(element, as: type))
             }
             writer.writeVarint64(0)
         case (.map(let type), .object(let members)):
             if !members.isEmpty { writer.writeVarint64(Int64(members.count)) }
             for member in members {
                 write(member.name)
-                try SchemaError.within(member.name, encode(member.value, as: type))
+                try ParseError.within(member.name, encode(member.value, as: type))
             }
             writer.writeVarint64(0)
         case (.union(let branches), _): try encode(value, asOneOf: branches)
@@ -33,7 +34,7 @@ struct AvroEncoder {
         }
     }
 
-    private mutating func encode(_ value: JSONValue, asOneOf branches: [AvroType]) throws(SchemaError) {
+    private mutating func encode(_ value: JSONValue, asOneOf branches: [AvroType]) throws(ParseError) {
         let names = branches.map { $0.form.name(among: definitions) }
         let member: JSONMember? =
             switch value {
@@ -43,14 +44,14 @@ struct AvroEncoder {
             }
         guard let member, let index = names.firstIndex(of: member.name) else {
             let example = names.first { $0 != "null" } ?? "null"
-            throw SchemaError(
+            throw ParseError(
                 "A union's value is null or names its type, as in {\"\(example)\": …}; its types are \(names).")
         }
         writer.writeVarint64(Int64(index))
-        try SchemaError.within(member.name, encode(member.value, as: branches[index]))
+        try ParseError.within(member.name, encode(member.value, as: branches[index]))
     }
 
-    private mutating func encode(_ value: JSONValue, as primitive: AvroPrimitive) throws(SchemaError) {
+    private mutating func encode(_ value: JSONValue, as primitive: AvroPrimitive) throws(ParseError) {
         switch (primitive, value) {
         case (.null, .null): break
         case (.boolean, .boolean(let value)): writer.writeBool(value)
@@ -75,29 +76,29 @@ struct AvroEncoder {
         }
     }
 
-    private mutating func encode(_ value: JSONValue, as definition: AvroDefinition) throws(SchemaError) {
+    private mutating func encode(_ value: JSONValue, as definition: AvroDefinition) throws(ParseError) {
         switch (definition.body, value) {
         case (.record(let fields, _), .object(let members)):
             let values = Dictionary(members.map { ($0.name, $0.value) }) { first, _ in first }
             for field in fields {
                 guard let value = values[field.name] else {
-                    throw SchemaError("The field '\(field.name)' of '\(definition.name)' is missing.")
+                    throw ParseError("The field '\(field.name)' of '\(definition.name)' is missing.")
                 }
-                try SchemaError.within(field.name, encode(value, as: field.type))
+                try ParseError.within(field.name, encode(value, as: field.type))
             }
             guard members.count == fields.count else {
                 let unknown = Set(members.map(\.name)).subtracting(fields.map(\.name)).sorted()
-                throw SchemaError("'\(definition.name)' has no field \(unknown.joined(separator: ", ")).")
+                throw ParseError("'\(definition.name)' has no field \(unknown.joined(separator: ", ")).")
             }
         case (.enumeration(let symbols, _), .string(let symbol)):
             guard let index = symbols.firstIndex(of: symbol) else {
-                throw SchemaError("'\(symbol)' is not a symbol of '\(definition.name)'.")
+                throw ParseError("'\(symbol)' is not a symbol of '\(definition.name)'.")
             }
             writer.writeVarint64(Int64(index))
         case (.fixed(let byteCount), .string(let text)):
             let bytes = try bytes(text)
             guard bytes.count == byteCount else {
-                throw SchemaError("'\(definition.name)' has \(byteCount) bytes, not \(bytes.count).")
+                throw ParseError("'\(definition.name)' has \(byteCount) bytes, not \(bytes.count).")
             }
             writer.writeBytes(bytes)
         default: throw mismatch(value, definition.name.rawValue)
@@ -110,18 +111,18 @@ struct AvroEncoder {
     }
 
     /// Each character stands for the byte with its number.
-    private func bytes(_ text: String) throws(SchemaError) -> [UInt8] {
+    private func bytes(_ text: String) throws(ParseError) -> [UInt8] {
         var bytes: [UInt8] = []
         for scalar in text.unicodeScalars {
             guard let byte = UInt8(exactly: scalar.value) else {
-                throw SchemaError("'\(scalar)' is not a byte: use characters up to U+00FF.")
+                throw ParseError("'\(scalar)' is not a byte: use characters up to U+00FF.")
             }
             bytes.append(byte)
         }
         return bytes
     }
 
-    private func mismatch(_ value: JSONValue, _ type: String) -> SchemaError {
-        SchemaError("\(value.excerpt) is not a value of type '\(type)'.")
+    private func mismatch(_ value: JSONValue, _ type: String) -> ParseError {
+        ParseError("\(value.excerpt) is not a value of type '\(type)'.")
     }
 }

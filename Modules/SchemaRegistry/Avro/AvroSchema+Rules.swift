@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension AvroSchema {
     /// Reads a payload for rules: a record is a map, a union is its value, and an enum is its symbol.

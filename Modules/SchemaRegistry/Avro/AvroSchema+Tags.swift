@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension AvroSchema {
     /// Paths are full names, such as `acme.Order.id`; the namespace may be left out.

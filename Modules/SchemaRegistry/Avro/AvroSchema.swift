@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// An Avro schema (specification 1.11).
 public struct AvroSchema: Schema {
@@ -10,7 +11,7 @@ public struct AvroSchema: Schema {
     let referencedCount: Int
     private let layout: AvroLayout
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(SchemaError) {
+    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
         var reader = AvroSchemaReader(source, limits: limits)
         try reader.readReferences()
         referencedCount = reader.definitions.count
@@ -42,7 +43,7 @@ public struct AvroSchema: Schema {
     ///
     /// - Throws: what `decode` throws for the same bytes. But all bytes are fine where the whole schema is `bytes`:
     ///   Confluent's Java serializer writes such a value without its length.
-    public func validate(_ bytes: SharedBytes) throws(SchemaError) {
+    public func validate(_ bytes: SharedBytes) throws(ParseError) {
         if case .primitive(.bytes) = type.form { return }
         if !layout.accepts(bytes) { _ = try decode(bytes.array) }
     }
@@ -50,13 +51,13 @@ public struct AvroSchema: Schema {
     /// A value in Avro's JSON encoding, from its binary one.
     ///
     /// - Throws: when `bytes` are not exactly one value of this schema.
-    public func decode(_ bytes: some Collection<UInt8>) throws(SchemaError) -> JSONValue {
+    public func decode(_ bytes: some Collection<UInt8>) throws(ParseError) -> JSONValue {
         var decoder = AvroDecoder(Array(bytes), definitions: definitions)
         return try decoder.decode(type)
     }
 
     /// A value in Avro's binary encoding, from its JSON one.
-    public func encode(_ value: JSONValue) throws(SchemaError) -> [UInt8] {
+    public func encode(_ value: JSONValue) throws(ParseError) -> [UInt8] {
         var encoder = AvroEncoder(definitions: definitions)
         try encoder.encode(value, as: type)
         return encoder.bytes

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Reads the text of a schema, and before it the texts that it refers to.
 struct AvroSchemaReader {
@@ -27,23 +28,23 @@ struct AvroSchemaReader {
         defaults = AvroDefaultCheck(stepsLeft: limits.byteCountMax)
     }
 
-    mutating func readReferences() throws(SchemaError) {
+    mutating func readReferences() throws(ParseError) {
         guard source.references.count <= limits.referenceCountMax else {
-            throw SchemaError("The schema has more than \(limits.referenceCountMax) references.")
+            throw ParseError("The schema has more than \(limits.referenceCountMax) references.")
         }
         let byteCount = source.references.values.reduce(source.text.utf8.count) { $0 + $1.utf8.count }
         guard byteCount <= limits.byteCountMax else {
-            throw SchemaError("The schema and its references have \(byteCount) bytes, \(limits.byteCountMax) at most.")
+            throw ParseError("The schema and its references have \(byteCount) bytes, \(limits.byteCountMax) at most.")
         }
         for name in source.references.keys.sorted() { try readReference(name) }
     }
 
-    mutating func readSchema() throws(SchemaError) -> AvroType {
+    mutating func readSchema() throws(ParseError) -> AvroType {
         checksDefaults = source.isNew
         return try readText(source.text)
     }
 
-    private mutating func readText(_ text: String) throws(SchemaError) -> AvroType {
+    private mutating func readText(_ text: String) throws(ParseError) -> AvroType {
         let outer = depthOfText
         depthOfText = depth
         defer { depthOfText = outer }
@@ -52,43 +53,43 @@ struct AvroSchemaReader {
     }
 
     /// Does nothing for a reference that was read, or that is being read.
-    private mutating func readReference(_ name: String) throws(SchemaError) {
+    private mutating func readReference(_ name: String) throws(ParseError) {
         guard let text = source.references[name], unreadReferences.remove(name) != nil else { return }
         do {
             _ = try readText(text)
         } catch {
-            throw SchemaError("The referenced schema '\(name)' is invalid: \(error)")
+            throw ParseError("The referenced schema '\(name)' is invalid: \(error)")
         }
     }
 
-    private mutating func readType(_ value: JSONValue, in namespace: String) throws(SchemaError) -> AvroType {
+    private mutating func readType(_ value: JSONValue, in namespace: String) throws(ParseError) -> AvroType {
         depth += 1
         defer { depth -= 1 }
         // Each text may use all levels, but a chain of references may not exhaust the stack.
         guard depth - depthOfText <= limits.depthMax, depth <= 4 * limits.depthMax else {
-            throw SchemaError("Types are nested deeper than \(limits.depthMax) levels.")
+            throw ParseError("Types are nested deeper than \(limits.depthMax) levels.")
         }
         switch value {
         case .string(let name): return AvroType(form: try find(name, in: namespace))
         case .array(let branches): return AvroType(form: .union(try readBranches(branches, in: namespace)))
         case .object(let members): return try readDescription(value, members, in: namespace)
-        default: throw SchemaError("A type is a name, an object or an array of types, not \(value.excerpt).")
+        default: throw ParseError("A type is a name, an object or an array of types, not \(value.excerpt).")
         }
     }
 
     private mutating func readDescription(
         _ value: JSONValue, _ members: [JSONMember], in namespace: String
-    ) throws(SchemaError) -> AvroType {
+    ) throws(ParseError) -> AvroType {
         guard let name = value["type"]?.stringValue else {
-            throw SchemaError("The object lacks 'type' with the name of a type.")
+            throw ParseError("The object lacks 'type' with the name of a type.")
         }
         switch name {
         case "record", "error", "enum", "fixed":
             return AvroType(form: .named(try readDefinition(value, members, of: name, in: namespace)))
         case "array", "map":
             let key = name == "array" ? "items" : "values"
-            guard let part = value[key] else { throw SchemaError("The \(name) lacks '\(key)'.") }
-            let type = try SchemaError.within(key, readType(part, in: namespace))
+            guard let part = value[key] else { throw ParseError("The \(name) lacks '\(key)'.") }
+            let type = try ParseError.within(key, readType(part, in: namespace))
             return AvroType(
                 form: name == "array" ? .array(type) : .map(type),
                 attributes: attributes(members, without: Self.typeWords))
@@ -100,21 +101,21 @@ struct AvroSchemaReader {
         }
     }
 
-    private mutating func readBranches(_ values: [JSONValue], in namespace: String) throws(SchemaError) -> [AvroType] {
+    private mutating func readBranches(_ values: [JSONValue], in namespace: String) throws(ParseError) -> [AvroType] {
         var branches: [AvroType] = []
         var names: Set<String> = []
         for (index, value) in values.enumerated() {
-            let branch = try SchemaError.within("\(index)", readType(value, in: namespace))
-            if case .union = branch.form { throw SchemaError("A union cannot directly hold another one.") }
+            let branch = try ParseError.within("\(index)", readType(value, in: namespace))
+            if case .union = branch.form { throw ParseError("A union cannot directly hold another one.") }
             let name = branch.form.name(among: definitions)
-            guard names.insert(name).inserted else { throw SchemaError("The union has '\(name)' twice.") }
+            guard names.insert(name).inserted else { throw ParseError("The union has '\(name)' twice.") }
             branches.append(branch)
         }
         return branches
     }
 
     /// The type that `name` means in `namespace`.
-    private mutating func find(_ name: String, in namespace: String) throws(SchemaError) -> AvroType.Form {
+    private mutating func find(_ name: String, in namespace: String) throws(ParseError) -> AvroType.Form {
         if let primitive = AvroPrimitive(rawValue: name) { return .primitive(primitive) }
         let names = [AvroName(name, in: namespace), AvroName(name, in: "")]
         func known() -> Int? { places[names[0]] ?? places[names[1]] }
@@ -124,19 +125,19 @@ struct AvroSchemaReader {
             try readReference(reference)
             if let place = known() { return .named(place) }
         }
-        throw SchemaError("The type '\(name)' is unknown. Define it before its first use, or refer to its schema.")
+        throw ParseError("The type '\(name)' is unknown. Define it before its first use, or refer to its schema.")
     }
 
     // MARK: Types with names
 
     private mutating func readDefinition(
         _ value: JSONValue, _ members: [JSONMember], of kind: String, in outer: String
-    ) throws(SchemaError) -> Int {
-        guard let text = value["name"]?.stringValue else { throw SchemaError("The \(kind) lacks a name.") }
+    ) throws(ParseError) -> Int {
+        guard let text = value["name"]?.stringValue else { throw ParseError("The \(kind) lacks a name.") }
         let name = AvroName(text, in: value["namespace"]?.stringValue ?? outer)
         try checkName(String(name.simple))
         guard AvroPrimitive(rawValue: name.rawValue) == nil else {
-            throw SchemaError("'\(name)' is the name of a primitive type.")
+            throw ParseError("'\(name)' is the name of a primitive type.")
         }
         let earlier = places[name]
         let place = earlier ?? definitions.count
@@ -155,29 +156,29 @@ struct AvroSchemaReader {
             definitions[place] = definition
             open.remove(place)
         } else if open.contains(place) || definitions[place] != definition {
-            throw SchemaError("The type '\(name)' has two different definitions.")
+            throw ParseError("The type '\(name)' has two different definitions.")
         }
         return place
     }
 
     private mutating func readBody(
         _ value: JSONValue, of kind: String, in namespace: String
-    ) throws(SchemaError) -> AvroDefinition.Body {
+    ) throws(ParseError) -> AvroDefinition.Body {
         switch kind {
         case "enum": return try readSymbols(value)
         case "fixed":
             guard case .number(let text)? = value["size"], let byteCount = Int32(text), byteCount >= 0 else {
-                throw SchemaError("The fixed type lacks 'size' with a number of bytes.")
+                throw ParseError("The fixed type lacks 'size' with a number of bytes.")
             }
             return .fixed(byteCount: Int(byteCount))
         default:
-            guard case .array(let values)? = value["fields"] else { throw SchemaError("The record lacks 'fields'.") }
+            guard case .array(let values)? = value["fields"] else { throw ParseError("The record lacks 'fields'.") }
             var fields: [AvroField] = []
             var names: Set<String> = []
             for (index, value) in values.enumerated() {
-                let field = try SchemaError.within("fields/\(index)", readField(value, in: namespace))
+                let field = try ParseError.within("fields/\(index)", readField(value, in: namespace))
                 guard names.insert(field.name).inserted else {
-                    throw SchemaError("The record has two fields '\(field.name)'.")
+                    throw ParseError("The record has two fields '\(field.name)'.")
                 }
                 fields.append(field)
             }
@@ -185,57 +186,57 @@ struct AvroSchemaReader {
         }
     }
 
-    private func readSymbols(_ value: JSONValue) throws(SchemaError) -> AvroDefinition.Body {
-        guard case .array(let values)? = value["symbols"] else { throw SchemaError("The enum lacks 'symbols'.") }
+    private func readSymbols(_ value: JSONValue) throws(ParseError) -> AvroDefinition.Body {
+        guard case .array(let values)? = value["symbols"] else { throw ParseError("The enum lacks 'symbols'.") }
         var symbols: [String] = []
         var known: Set<String> = []
         for value in values {
             guard let symbol = value.stringValue else {
-                throw SchemaError("A symbol is a string, not \(value.excerpt).")
+                throw ParseError("A symbol is a string, not \(value.excerpt).")
             }
             try checkName(symbol)
-            guard known.insert(symbol).inserted else { throw SchemaError("The enum has '\(symbol)' twice.") }
+            guard known.insert(symbol).inserted else { throw ParseError("The enum has '\(symbol)' twice.") }
             symbols.append(symbol)
         }
         let fallback = value["default"]?.stringValue
         if let fallback, !known.contains(fallback) {
-            throw SchemaError("The enum's default '\(fallback)' is none of its symbols.")
+            throw ParseError("The enum's default '\(fallback)' is none of its symbols.")
         }
         return .enumeration(symbols: symbols, default: fallback)
     }
 
-    private mutating func readField(_ value: JSONValue, in namespace: String) throws(SchemaError) -> AvroField {
+    private mutating func readField(_ value: JSONValue, in namespace: String) throws(ParseError) -> AvroField {
         guard case .object(let members) = value, let name = value["name"]?.stringValue else {
-            throw SchemaError("A field is an object with a name.")
+            throw ParseError("A field is an object with a name.")
         }
         try checkName(name)
-        guard let typeValue = value["type"] else { throw SchemaError("The field '\(name)' lacks a type.") }
-        let type = try SchemaError.within("type", readType(typeValue, in: namespace))
+        guard let typeValue = value["type"] else { throw ParseError("The field '\(name)' lacks a type.") }
+        let type = try ParseError.within("type", readType(typeValue, in: namespace))
         var field = AvroField(name: name, type: type, aliases: try readAliases(value))
         field.documentation = value["doc"]?.stringValue
         if let order = value["order"] {
             guard let known = AvroField.Order(rawValue: order.stringValue?.lowercased() ?? "") else {
-                throw SchemaError("The order of '\(name)' is ascending, descending or ignore, not \(order.excerpt).")
+                throw ParseError("The order of '\(name)' is ascending, descending or ignore, not \(order.excerpt).")
             }
             field.order = known
         }
         field.defaultValue = value["default"]
         if checksDefaults, let value = field.defaultValue {
             guard defaults.fits(value, type, among: definitions, open: open) else {
-                throw SchemaError("The default of '\(name)', \(value.excerpt), is not a value of its type.")
+                throw ParseError("The default of '\(name)', \(value.excerpt), is not a value of its type.")
             }
         }
         field.attributes = attributes(members, without: Self.fieldWords)
         return field
     }
 
-    private func readAliases(_ value: JSONValue) throws(SchemaError) -> [String] {
+    private func readAliases(_ value: JSONValue) throws(ParseError) -> [String] {
         guard let aliases = value["aliases"] else { return [] }
-        guard case .array(let values) = aliases else { throw SchemaError("Aliases are an array of names.") }
+        guard case .array(let values) = aliases else { throw ParseError("Aliases are an array of names.") }
         var names: [String] = []
         var known: Set<String> = []
         for value in values {
-            guard let name = value.stringValue else { throw SchemaError("An alias is a name, not \(value.excerpt).") }
+            guard let name = value.stringValue else { throw ParseError("An alias is a name, not \(value.excerpt).") }
             if known.insert(name).inserted { names.append(name) }
         }
         return names
@@ -252,7 +253,7 @@ struct AvroSchemaReader {
     }
 
     /// Letters of all scripts are fine, as they are for Avro's Java library.
-    private func checkName(_ name: String) throws(SchemaError) {
+    private func checkName(_ name: String) throws(ParseError) {
         let isValid =
             !name.isEmpty
             && name.unicodeScalars.enumerated().allSatisfy { index, scalar in
@@ -263,7 +264,7 @@ struct AvroSchemaReader {
                 }
             }
         guard isValid else {
-            throw SchemaError("'\(name)' is not a valid name: use letters, digits and '_', and no digit first.")
+            throw ParseError("'\(name)' is not a valid name: use letters, digits and '_', and no digit first.")
         }
     }
 }

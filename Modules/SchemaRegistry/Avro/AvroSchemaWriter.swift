@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Writes a schema as JSON, its members in the order in which Avro's own library writes them.
 struct AvroSchemaWriter {
     private let definitions: [AvroDefinition]

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// One use of a type in a schema.
 struct AvroType: Equatable, Sendable {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A parsed expression of the Common Expression Language (https://github.com/google/cel-spec).
 ///
 /// Types are checked during evaluation only, as the language allows.
@@ -52,15 +54,15 @@ struct CELExpression: Sendable {
     }
 
     /// - Parameter range: The part of `text` to parse. An error names its line and column within all of `text`.
-    init(parsing text: [Unicode.Scalar], in range: Range<Int>) throws(SchemaError) {
+    init(parsing text: [Unicode.Scalar], in range: Range<Int>) throws(ParseError) {
         guard range.count <= Self.characterCountMax else {
-            throw SchemaError("The expression is longer than \(Self.characterCountMax) characters.")
+            throw ParseError("The expression is longer than \(Self.characterCountMax) characters.")
         }
         var parser = try CELParser(CELLexer(text[range], of: text))
         self = try parser.parse()
     }
 
-    init(parsing text: String) throws(SchemaError) {
+    init(parsing text: String) throws(ParseError) {
         let characters = Array(text.unicodeScalars)
         try self.init(parsing: characters, in: characters.indices)
     }

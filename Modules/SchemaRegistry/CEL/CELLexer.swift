@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Splits an expression into tokens.
 struct CELLexer {
     enum Token {
@@ -29,7 +31,7 @@ struct CELLexer {
         rest = part
     }
 
-    mutating func advance() throws(SchemaError) {
+    mutating func advance() throws(ParseError) {
         repeat {
             rest = rest.drop { $0.properties.isWhitespace || $0 == "\u{feff}" }
         } while skipComment()
@@ -37,10 +39,10 @@ struct CELLexer {
         token = try readToken()
     }
 
-    func fault(_ message: String, at position: Int? = nil) -> SchemaError {
+    func fault(_ message: String, at position: Int? = nil) -> ParseError {
         let lines = text[..<(position ?? start)].split(separator: "\n", omittingEmptySubsequences: false)
         let column = "column \((lines.last?.count ?? 0) + 1)"
-        return SchemaError(message, at: text.contains("\n") ? "line \(lines.count), \(column)" : column)
+        return ParseError(message, at: text.contains("\n") ? "line \(lines.count), \(column)" : column)
     }
 
     private mutating func skipComment() -> Bool {
@@ -49,7 +51,7 @@ struct CELLexer {
         return true
     }
 
-    private mutating func readToken() throws(SchemaError) -> Token {
+    private mutating func readToken() throws(ParseError) -> Token {
         guard let first = rest.first else { return .end }
         if first.isDigit || first == "." && rest.dropFirst().first?.isDigit == true { return try readNumber() }
         let word = read(while: CharacterClass.word.contains)
@@ -78,7 +80,7 @@ struct CELLexer {
         return .symbol(String(first))
     }
 
-    private mutating func readNumber() throws(SchemaError) -> Token {
+    private mutating func readNumber() throws(ParseError) -> Token {
         let isHexadecimal = take("0x") || take("0X")
         var digits = read { isHexadecimal ? $0.properties.isASCIIHexDigit : $0.isDigit }
         let wholeCount = digits.utf8.count
@@ -105,7 +107,7 @@ struct CELLexer {
         return ahead.first?.isDigit == true
     }
 
-    private mutating func readText(isRaw: Bool, isBytes: Bool) throws(SchemaError) -> Token {
+    private mutating func readText(isRaw: Bool, isBytes: Bool) throws(ParseError) -> Token {
         var quote = String(rest.removeFirst())
         let isMultiline = take(quote + quote)
         if isMultiline { quote = String(repeating: quote, count: 3) }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Builds the tree of an expression by recursive descent, and expands its macros.
 struct CELParser {
     /// The binary operators, from the loosest to the tightest.
@@ -13,12 +15,12 @@ struct CELParser {
     /// Bounds the memory of the literal patterns. Any that exceed it are left to clients.
     private var patternBudget = CELBudget(steps: 200_000)
 
-    init(_ lexer: CELLexer) throws(SchemaError) {
+    init(_ lexer: CELLexer) throws(ParseError) {
         self.lexer = lexer
         try self.lexer.advance()
     }
 
-    mutating func parse() throws(SchemaError) -> CELExpression {
+    mutating func parse() throws(ParseError) -> CELExpression {
         let expression = try readExpression()
         guard case .end = lexer.token else { throw unexpected("an operator") }
         return expression
@@ -26,7 +28,7 @@ struct CELParser {
 
     // MARK: Operators
 
-    private mutating func readExpression() throws(SchemaError) -> CELExpression {
+    private mutating func readExpression() throws(ParseError) -> CELExpression {
         depth += 1
         defer { depth -= 1 }
         guard depth <= CELExpression.depthMax else { throw tooDeep }
@@ -37,7 +39,7 @@ struct CELParser {
         return try node(.conditional, [condition, chosen, try readExpression()])
     }
 
-    private mutating func readBinary(above floor: Int) throws(SchemaError) -> CELExpression {
+    private mutating func readBinary(above floor: Int) throws(ParseError) -> CELExpression {
         var left = try readUnary()
         while case .symbol(let symbol) = lexer.token, let precedence = Self.precedences[symbol], precedence > floor {
             try lexer.advance()
@@ -52,7 +54,7 @@ struct CELParser {
         return left
     }
 
-    private mutating func readUnary() throws(SchemaError) -> CELExpression {
+    private mutating func readUnary() throws(ParseError) -> CELExpression {
         var prefixes: [CELFunction] = []
         while let prefix: CELFunction = try take("!") ? .not : take("-") ? .negate : nil { prefixes.append(prefix) }
         var operand: CELExpression
@@ -69,7 +71,7 @@ struct CELParser {
 
     // MARK: Operands
 
-    private mutating func readPrimary() throws(SchemaError) -> CELExpression {
+    private mutating func readPrimary() throws(ParseError) -> CELExpression {
         if case .integer(let value) = lexer.token { return try readInteger(Int128(value)) }
         if case .literal(let value) = lexer.token {
             try lexer.advance()
@@ -89,14 +91,14 @@ struct CELParser {
         return try take("(") ? readCall(name, at: start, on: nil) : CELExpression(.variable(name))
     }
 
-    private mutating func readInteger(_ value: Int128) throws(SchemaError) -> CELExpression {
+    private mutating func readInteger(_ value: Int128) throws(ParseError) -> CELExpression {
         guard let value = Int64(exactly: value) else { throw lexer.fault("The number is not a valid 64-bit integer.") }
         try lexer.advance()
         return CELExpression(.constant(.int(value)))
     }
 
     /// Reads a field, method, index or message literal after `operand`; nil when none follows.
-    private mutating func readSuffix(of operand: CELExpression) throws(SchemaError) -> CELExpression? {
+    private mutating func readSuffix(of operand: CELExpression) throws(ParseError) -> CELExpression? {
         if try take("[") {
             let isOptional = try take("?")
             let index = try readExpression()
@@ -112,7 +114,7 @@ struct CELParser {
         return try node(isOptional ? .unsupported : .select(name), [operand])
     }
 
-    private mutating func readFieldName() throws(SchemaError) -> String {
+    private mutating func readFieldName() throws(ParseError) -> String {
         switch lexer.token {
         case .word(let name), .quotedName(let name):
             try lexer.advance()
@@ -124,7 +126,7 @@ struct CELParser {
     /// Reads the elements of a list, or the pairs of a map or message, after the opening bracket.
     private mutating func readElements(
         of operation: CELExpression.Operation, until close: String
-    ) throws(SchemaError) -> CELExpression {
+    ) throws(ParseError) -> CELExpression {
         var operation = operation
         var operands: [CELExpression] = []
         while !isNext(close) {
@@ -146,7 +148,7 @@ struct CELParser {
 
     private mutating func readCall(
         _ name: String, at start: Int, on receiver: CELExpression?
-    ) throws(SchemaError) -> CELExpression {
+    ) throws(ParseError) -> CELExpression {
         let arguments = try readElements(of: .list, until: ")").operands
         if name == "has", receiver == nil, arguments.count == 1 {
             if case .unsupported = arguments[0].operation { return arguments[0] }
@@ -186,7 +188,7 @@ struct CELParser {
 
     private func node(
         _ operation: CELExpression.Operation, _ operands: [CELExpression]
-    ) throws(SchemaError) -> CELExpression {
+    ) throws(ParseError) -> CELExpression {
         let node = CELExpression(operation, operands)
         guard node.depth <= CELExpression.depthMax else { throw tooDeep }
         return node
@@ -194,17 +196,17 @@ struct CELParser {
 
     private func isNext(_ symbol: String) -> Bool { if case .symbol(symbol) = lexer.token { true } else { false } }
 
-    private mutating func take(_ symbol: String) throws(SchemaError) -> Bool {
+    private mutating func take(_ symbol: String) throws(ParseError) -> Bool {
         guard isNext(symbol) else { return false }
         try lexer.advance()
         return true
     }
 
-    private mutating func expect(_ symbol: String) throws(SchemaError) {
+    private mutating func expect(_ symbol: String) throws(ParseError) {
         guard try take(symbol) else { throw unexpected("'\(symbol)'") }
     }
 
-    private func unexpected(_ wanted: String) -> SchemaError {
+    private func unexpected(_ wanted: String) -> ParseError {
         let found =
             switch lexer.token {
             case .word(let text), .quotedName(let text), .symbol(let text): "'\(text.prefix(40))'"
@@ -214,7 +216,7 @@ struct CELParser {
         return lexer.fault("Expected \(wanted), but found \(found).")
     }
 
-    private var tooDeep: SchemaError {
+    private var tooDeep: ParseError {
         lexer.fault("The expression is nested deeper than \(CELExpression.depthMax) levels.")
     }
 }

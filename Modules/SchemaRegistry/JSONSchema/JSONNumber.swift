@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A number of a JSON document, exact at any size: `1`, `1.0` and `10e-1` are equal.
 struct JSONNumber: Sendable {
     /// As the document writes it.

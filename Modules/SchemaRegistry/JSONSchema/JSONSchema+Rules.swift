@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension JSONSchema {
     /// Reads a payload for rules. A number without a fraction or an exponent is an int, and any other is a double.

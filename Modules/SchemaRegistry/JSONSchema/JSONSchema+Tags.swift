@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 extension JSONSchema {
     /// A path names each schema on the way by its kind: `object.lines.array.object.price`, `oneof.1.object.id`.
     func text(changingTags change: TagChange) -> String { document.changingTags(in: "", change).text }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 /// A JSON Schema of draft 4 to 2020-12. A text that names no draft is read as draft 7.
 ///
@@ -12,7 +13,7 @@ public struct JSONSchema: Schema {
     /// Whether a keyword asks which parts of a value other keywords have described.
     let usesUnevaluated: Bool
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(SchemaError) {
+    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
         var reader = try JSONSchemaReader(source, limits: limits)
         try reader.read()
         document = reader.document
@@ -38,7 +39,7 @@ public struct JSONSchema: Schema {
     }
 
     /// What is wrong with `value` by this schema, each with its place in the value; empty when it is valid.
-    public func validate(_ value: JSONValue) -> [SchemaError] {
+    public func validate(_ value: JSONValue) -> [ParseError] {
         var validation = JSONSchemaValidation(self)
         return validation.run(value)
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension JSONSchemaReader {
     typealias Shape = JSONSubschema.Shape
@@ -9,7 +10,7 @@ extension JSONSchemaReader {
     ///
     /// Arrays and objects come last, because `unevaluatedItems` and `unevaluatedProperties` apply to what all other
     /// keywords left.
-    mutating func readParts(of index: Int) throws(SchemaError) -> [Shape] {
+    mutating func readParts(of index: Int) throws(ParseError) -> [Shape] {
         let draft = draft(of: index)
         var parts: [Shape] = []
         for keyword in draft < .draft2019 ? ["$ref"] : ["$ref", "$dynamicRef", "$recursiveRef"] {
@@ -34,7 +35,7 @@ extension JSONSchemaReader {
 
     /// The rules for the types that the schema names, one of which must hold, then those for types that its keywords
     /// only imply.
-    private mutating func readTypes(of index: Int) throws(SchemaError) -> [Shape] {
+    private mutating func readTypes(of index: Int) throws(ParseError) -> [Shape] {
         let known: [PropertyName] = ["null", "boolean", "integer", "number", "string", "array", "object"]
         let schema = value(of: index)
         let names: Set<PropertyName> =
@@ -57,7 +58,7 @@ extension JSONSchemaReader {
         return [.combined(.anyOf, named.map { addPart($0, of: index) })] + meant
     }
 
-    private mutating func readRules(of type: PropertyName, isTyped: Bool, at index: Int) throws(SchemaError) -> Shape {
+    private mutating func readRules(of type: PropertyName, isTyped: Bool, at index: Int) throws(ParseError) -> Shape {
         switch type {
         case "null": return .null
         case "boolean": return .boolean
@@ -72,7 +73,7 @@ extension JSONSchemaReader {
                 JSONSubschema.StringRules(
                     isTyped: isTyped, minLength: try integer("minLength", of: index),
                     maxLength: try integer("maxLength", of: index),
-                    pattern: try pattern.map { text throws(SchemaError) in try self.pattern(text, of: index) }))
+                    pattern: try pattern.map { text throws(ParseError) in try self.pattern(text, of: index) }))
         case "array":
             var rules = try readArrayRules(of: index)
             rules.isTyped = isTyped
@@ -84,7 +85,7 @@ extension JSONSchemaReader {
         }
     }
 
-    private func readNumberRules(of index: Int) throws(SchemaError) -> JSONSubschema.NumberRules {
+    private func readNumberRules(of index: Int) throws(ParseError) -> JSONSubschema.NumberRules {
         var rules = JSONSubschema.NumberRules()
         rules.minimum = try number("minimum", of: index)
         rules.maximum = try number("maximum", of: index)
@@ -103,7 +104,7 @@ extension JSONSchemaReader {
         return rules
     }
 
-    private mutating func readArrayRules(of index: Int) throws(SchemaError) -> JSONSubschema.ArrayRules {
+    private mutating func readArrayRules(of index: Int) throws(ParseError) -> JSONSubschema.ArrayRules {
         let draft = draft(of: index)
         var rules = JSONSubschema.ArrayRules()
         if draft >= .draft2020 {
@@ -133,7 +134,7 @@ extension JSONSchemaReader {
         return rules
     }
 
-    private mutating func readObjectRules(of index: Int) throws(SchemaError) -> JSONSubschema.ObjectRules {
+    private mutating func readObjectRules(of index: Int) throws(ParseError) -> JSONSubschema.ObjectRules {
         let draft = draft(of: index)
         var rules = JSONSubschema.ObjectRules()
         rules.properties = try members("properties", of: index)
@@ -158,7 +159,7 @@ extension JSONSchemaReader {
     /// Reads the dependencies of properties: each is an array of required names, or a schema.
     private mutating func readDependencies(
         _ keyword: String, of index: Int, into rules: inout JSONSubschema.ObjectRules
-    ) throws(SchemaError) {
+    ) throws(ParseError) {
         guard case .object(let members) = value(keyword, of: index), let place = try child(keyword, of: index) else {
             return
         }

@@ -1,47 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Values of keywords; nil where a schema does not have the keyword.
 extension JSONSchemaReader {
-    func number(_ keyword: String, of index: Int) throws(SchemaError) -> JSONNumber? {
+    func number(_ keyword: String, of index: Int) throws(ParseError) -> JSONNumber? {
         guard let value = value(keyword, of: index) else { return nil }
         guard case .number(let text) = value else { throw fault("'\(keyword)' needs a number.", at: index) }
         return JSONNumber(text)
     }
 
-    func integer(_ keyword: String, of index: Int) throws(SchemaError) -> Int? {
+    func integer(_ keyword: String, of index: Int) throws(ParseError) -> Int? {
         guard let number = try number(keyword, of: index) else { return nil }
         guard let integer = number.integer else { throw fault("'\(keyword)' needs an integer.", at: index) }
         return integer
     }
 
-    func text(_ keyword: String, of index: Int) throws(SchemaError) -> String? {
+    func text(_ keyword: String, of index: Int) throws(ParseError) -> String? {
         guard let value = value(keyword, of: index) else { return nil }
         guard case .string(let text) = value else { throw fault("'\(keyword)' needs a string.", at: index) }
         return text
     }
 
-    func flag(_ keyword: String, of index: Int) throws(SchemaError) -> Bool? {
+    func flag(_ keyword: String, of index: Int) throws(ParseError) -> Bool? {
         guard let value = value(keyword, of: index) else { return nil }
         guard case .boolean(let flag) = value else { throw fault("'\(keyword)' needs true or false.", at: index) }
         return flag
     }
 
-    func list(_ keyword: String, of index: Int) throws(SchemaError) -> [JSONValue]? {
+    func list(_ keyword: String, of index: Int) throws(ParseError) -> [JSONValue]? {
         guard let value = value(keyword, of: index) else { return nil }
         guard case .array(let elements) = value else { throw fault("'\(keyword)' needs an array.", at: index) }
         return elements
     }
 
-    func names(_ keyword: String, of index: Int) throws(SchemaError) -> Set<PropertyName> {
+    func names(_ keyword: String, of index: Int) throws(ParseError) -> Set<PropertyName> {
         guard let value = value(keyword, of: index) else { return [] }
         guard let names = value.names else { throw fault("'\(keyword)' needs an array of strings.", at: index) }
         return names
     }
 
-    func pattern(_ text: String, of index: Int) throws(SchemaError) -> TextPattern {
-        do throws(SchemaError) {
+    func pattern(_ text: String, of index: Int) throws(ParseError) -> TextPattern {
+        do throws(ParseError) {
             return try TextPattern(text)
         } catch {
             throw fault(error.message, at: index)
@@ -50,13 +51,13 @@ extension JSONSchemaReader {
 
     // MARK: Schemas, which are then read as well
 
-    mutating func schema(_ keyword: String, of index: Int) throws(SchemaError) -> Int? {
+    mutating func schema(_ keyword: String, of index: Int) throws(ParseError) -> Int? {
         guard value(keyword, of: index) != nil else { return nil }
         return try subschema(keyword, of: index)
     }
 
     /// The schemas of an array. Equal ones are one and the same.
-    mutating func schemas(_ keyword: String, of index: Int) throws(SchemaError) -> [Int]? {
+    mutating func schemas(_ keyword: String, of index: Int) throws(ParseError) -> [Int]? {
         guard let elements = try list(keyword, of: index), let place = try child(keyword, of: index) else { return nil }
         var schemas: [Int] = []
         var known: [JSONValue: Int] = [:]
@@ -69,7 +70,7 @@ extension JSONSchemaReader {
     }
 
     /// The schemas of an object's members.
-    mutating func members(_ keyword: String, of index: Int) throws(SchemaError) -> [PropertyName: Int] {
+    mutating func members(_ keyword: String, of index: Int) throws(ParseError) -> [PropertyName: Int] {
         guard let value = value(keyword, of: index) else { return [:] }
         guard case .object(let members) = value, let place = try child(keyword, of: index) else {
             throw fault("'\(keyword)' needs an object.", at: index)
@@ -79,7 +80,7 @@ extension JSONSchemaReader {
         return schemas
     }
 
-    mutating func subschema(_ step: String, of place: Int) throws(SchemaError) -> Int {
+    mutating func subschema(_ step: String, of place: Int) throws(ParseError) -> Int {
         guard let schema = try child(step, of: place) else {
             throw fault("'\(step)' is not a schema: it must be an object, true or false.", at: place)
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Finds the subschemas of JSON documents and reads their keywords.
 ///
@@ -36,35 +37,35 @@ struct JSONSchemaReader {
         let step: PropertyName
     }
 
-    init(_ source: SchemaSource, limits: SchemaLimits) throws(SchemaError) {
+    init(_ source: SchemaSource, limits: SchemaLimits) throws(ParseError) {
         let byteCount = source.references.values.reduce(source.text.utf8.count) { $0 + $1.utf8.count }
         guard byteCount <= limits.byteCountMax else {
-            throw SchemaError("The schema and what it refers to have \(byteCount) bytes, over \(limits.byteCountMax).")
+            throw ParseError("The schema and what it refers to have \(byteCount) bytes, over \(limits.byteCountMax).")
         }
         guard source.references.count <= limits.referenceCountMax else {
-            throw SchemaError("The schema refers to more than \(limits.referenceCountMax) others.")
+            throw ParseError("The schema refers to more than \(limits.referenceCountMax) others.")
         }
         // One level of types takes two levels of JSON: `properties`, then the name.
         let depthMax = limits.depthMax * 2
         document = try JSONValue(parsing: source.text, depthMax: depthMax)
         try addDocument(document, name: nil)
         for (name, text) in source.references.sorted(by: { $0.key < $1.key }) {
-            do throws(SchemaError) {
+            do throws(ParseError) {
                 try addDocument(try JSONValue(parsing: text, depthMax: depthMax), name: name)
             } catch {
-                throw SchemaError("In the reference '\(name)': \(error)")
+                throw ParseError("In the reference '\(name)': \(error)")
             }
         }
     }
 
     /// Reads the first document, with all that it refers to.
-    mutating func read() throws(SchemaError) {
+    mutating func read() throws(ParseError) {
         enqueue(0)
         while let index = unread.popLast() { try readSubschema(index) }
         try followReferences()
     }
 
-    private mutating func readSubschema(_ index: Int) throws(SchemaError) {
+    private mutating func readSubschema(_ index: Int) throws(ParseError) {
         let value = values[index]
         switch value {
         case .boolean(let isAnything): subschemas[index].shape = isAnything ? .anything : .nothing
@@ -83,7 +84,7 @@ struct JSONSchemaReader {
     }
 
     /// Resolves chains of references, so that no reference points to another reference.
-    private mutating func followReferences() throws(SchemaError) {
+    private mutating func followReferences() throws(ParseError) {
         for start in subschemas.indices {
             var chain: [Int] = []
             var end = start
@@ -100,7 +101,7 @@ struct JSONSchemaReader {
 
     // MARK: Places
 
-    private mutating func addDocument(_ value: JSONValue, name: String?) throws(SchemaError) {
+    private mutating func addDocument(_ value: JSONValue, name: String?) throws(ParseError) {
         let root = subschemas.count
         let first = scopeIndexes.first.map { scopes[$0] }
         let uri = JSONSchemaURI.resolve(name ?? "", against: first?.uri ?? "")
@@ -130,7 +131,7 @@ struct JSONSchemaReader {
     }
 
     /// The child of `index` at `step`; nil if there is none, or if it is a string or number and so not a schema.
-    mutating func child(_ step: String, of index: Int) throws(SchemaError) -> Int? {
+    mutating func child(_ step: String, of index: Int) throws(ParseError) -> Int? {
         if openPlaces.insert(index).inserted {
             switch values[index] {
             case .object(let members):
@@ -145,7 +146,7 @@ struct JSONSchemaReader {
         return places[Place(parent: index, step: PropertyName(step))]
     }
 
-    private mutating func addChild(_ value: JSONValue, step: String, of parent: Int) throws(SchemaError) {
+    private mutating func addChild(_ value: JSONValue, step: String, of parent: Int) throws(ParseError) {
         switch value {
         case .null, .number, .string: return
         case .boolean, .array, .object: break
@@ -156,7 +157,7 @@ struct JSONSchemaReader {
     }
 
     /// Makes the schema known by its `$id` and its anchors.
-    private mutating func enterScope(of index: Int) throws(SchemaError) {
+    private mutating func enterScope(of index: Int) throws(ParseError) {
         let value = values[index]
         var scope = scopes[scopeIndexes[index]]
         scope.draft = JSONSchemaDraft(of: value) ?? scope.draft
@@ -180,7 +181,7 @@ struct JSONSchemaReader {
     }
 
     /// Visits all places that have an `$id` or an anchor, so that references find them.
-    private mutating func findTargets(in value: JSONValue, of index: Int) throws(SchemaError) {
+    private mutating func findTargets(in value: JSONValue, of index: Int) throws(ParseError) {
         guard value.namesTargets else { return }
         switch value {
         case .object(let members):
@@ -205,8 +206,8 @@ struct JSONSchemaReader {
 
     func draft(of index: Int) -> JSONSchemaDraft { scopes[scopeIndexes[index]].draft }
 
-    func fault(_ message: String, at index: Int) -> SchemaError {
-        SchemaError(message, at: subschemas.path(of: index))
+    func fault(_ message: String, at index: Int) -> ParseError {
+        ParseError(message, at: subschemas.path(of: index))
     }
 
     mutating func noteUnevaluated() { usesUnevaluated = true }
@@ -216,7 +217,7 @@ struct JSONSchemaReader {
     }
 
     /// The schema that `reference` leads to from the place `index`.
-    mutating func target(of reference: String, from index: Int) throws(SchemaError) -> Int {
+    mutating func target(of reference: String, from index: Int) throws(ParseError) -> Int {
         let scope = scopes[scopeIndexes[index]]
         let (document, fragment) = JSONSchemaURI.split(reference)
         let uri = document.isEmpty ? scope.uri : JSONSchemaURI.resolve(document, against: scope.uri)
@@ -244,7 +245,7 @@ struct JSONSchemaReader {
         return root
     }
 
-    private mutating func walk(_ pointer: String, from root: Int) throws(SchemaError) -> Int? {
+    private mutating func walk(_ pointer: String, from root: Int) throws(ParseError) -> Int? {
         var place = root
         for step in JSONSchemaURI.steps(of: pointer) {
             if let next = try child(step, of: place) {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The versions of JSON Schema that read some keywords differently.
 enum JSONSchemaDraft: Int, Comparable {
     case draft4, draft6, draft7, draft2019, draft2020

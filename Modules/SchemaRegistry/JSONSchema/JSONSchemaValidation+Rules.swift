@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension JSONSchemaValidation {
     mutating func checkNumber(_ value: JSONValue, _ rules: JSONSubschema.NumberRules) -> Bool {

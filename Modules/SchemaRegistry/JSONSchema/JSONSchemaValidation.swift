@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Checks a value against a schema.
 struct JSONSchemaValidation {
@@ -14,7 +15,7 @@ struct JSONSchemaValidation {
 
     private let schemas: [JSONSubschema]
     let usesUnevaluated: Bool
-    private var errors: [SchemaError] = []
+    private var errors: [ParseError] = []
     private var path: [String] = []
     /// How many schemas are being tried whose errors do not matter.
     private var trialCount = 0
@@ -29,9 +30,9 @@ struct JSONSchemaValidation {
         usesUnevaluated = schema.usesUnevaluated
     }
 
-    mutating func run(_ value: JSONValue) -> [SchemaError] {
+    mutating func run(_ value: JSONValue) -> [ParseError] {
         _ = check(value, 0)
-        guard steps > 0 else { return [SchemaError("Checking the value against its schema takes too long.")] }
+        guard steps > 0 else { return [ParseError("Checking the value against its schema takes too long.")] }
         return errors
     }
 
@@ -131,7 +132,7 @@ struct JSONSchemaValidation {
     /// Records an error and returns false, so that a rule can end with it.
     mutating func fail(_ message: @autoclosure () -> String) -> Bool {
         if trialCount == 0, errors.count < Self.errorCountMax {
-            errors.append(SchemaError(message(), at: path.pointer))
+            errors.append(ParseError(message(), at: path.pointer))
         }
         return false
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// One schema within a JSON Schema document, or a part of one that is compared by itself.
 ///

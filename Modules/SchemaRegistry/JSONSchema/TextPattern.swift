@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// A regular expression of a JSON Schema (ECMA 262), matched in time linear in the text.
 ///
 /// All paths through the expression advance together, one character at a time, so `(a+)+$` is as fast as `a`.
@@ -40,7 +42,7 @@ struct TextPattern: Sendable {
             space: CharacterClass(ranges: ["\t"..."\r", " "..." "]), lineEnd: CharacterClass(ranges: ["\n"..."\n"]))
     }
 
-    init(_ text: String, dialect: Dialect = .ecma) throws(SchemaError) {
+    init(_ text: String, dialect: Dialect = .ecma) throws(ParseError) {
         self.text = text
         do throws(PatternFault) {
             var parser = TextPatternParser(text, dialect: dialect)
@@ -49,7 +51,7 @@ struct TextPattern: Sendable {
             programs = compiler.programs
         } catch {
             guard case .invalid(let reason) = error else { return }
-            throw SchemaError("'\(text)' is not a valid regular expression: \(reason).")
+            throw ParseError("'\(text)' is not a valid regular expression: \(reason).")
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// The messages by which protobuf describes files to programs.
 enum ProtoDescriptor {
@@ -25,13 +26,13 @@ struct ProtoDescriptorReader {
     private let isProto3: Bool
     private let isEdition: Bool
 
-    static func file(_ descriptor: [UInt8], depthMax: Int) throws(SchemaError) -> ProtoFile {
+    static func file(_ descriptor: [UInt8], depthMax: Int) throws(ParseError) -> ProtoFile {
         let types = ProtoDescriptor.types
         let record: ProtoRecord
         do {
             record = try ProtoReader(types: types).read(SharedBytes(descriptor), as: ProtoDescriptor.file)
         } catch {
-            throw SchemaError("The text is neither a '.proto' file nor a descriptor in base64. \(error.message)")
+            throw ParseError("The text is neither a '.proto' file nor a descriptor in base64. \(error.message)")
         }
         let members = ProtoTextFormat(types: types).members(of: record, as: ProtoDescriptor.file)
         let file = try ProtoDescriptorReader(members).file(members)
@@ -44,7 +45,7 @@ struct ProtoDescriptorReader {
         isEdition = file.text("edition") != nil
     }
 
-    private func file(_ members: [ProtoConstant.Member]) throws(SchemaError) -> ProtoFile {
+    private func file(_ members: [ProtoConstant.Member]) throws(ParseError) -> ProtoFile {
         var file = ProtoFile()
         if let edition = members.text("edition") {
             file.syntax = .edition(String(edition.dropFirst("EDITION_".count)))
@@ -68,7 +69,7 @@ struct ProtoDescriptorReader {
         return file
     }
 
-    private func message(_ members: [ProtoConstant.Member]) throws(SchemaError) -> ProtoMessage {
+    private func message(_ members: [ProtoConstant.Member]) throws(ParseError) -> ProtoMessage {
         var message = ProtoMessage(name: members.text("name") ?? "")
         message.options = options(members)
         message.reserved = reserved(members, isEndIncluded: false)
@@ -88,7 +89,7 @@ struct ProtoDescriptorReader {
                 continue
             }
             guard message.oneofs.indices.contains(Int(oneof)) else {
-                throw SchemaError("The field is in a oneof that is missing.", at: "\(message.name).\(linked.name)")
+                throw ParseError("The field is in a oneof that is missing.", at: "\(message.name).\(linked.name)")
             }
             message.oneofs[Int(oneof)].fields.append(linked)
         }
@@ -103,7 +104,7 @@ struct ProtoDescriptorReader {
     /// - Parameter bodies: The indexes of the messages declared next to the field, by name.
     private func field(
         _ members: [ProtoConstant.Member], bodies: [String: Int]
-    ) throws(SchemaError) -> ProtoField {
+    ) throws(ParseError) -> ProtoField {
         let type = members.text("type") ?? "TYPE_MESSAGE"
         var field = ProtoField(
             label: label(members), type: members.text("type_name") ?? type.dropFirst("TYPE_".count).lowercased(),
@@ -128,7 +129,7 @@ struct ProtoDescriptorReader {
         return members.text("label") == "LABEL_REQUIRED" ? .required : .optional
     }
 
-    private func defaultValue(_ text: String, type: String) throws(SchemaError) -> ProtoConstant {
+    private func defaultValue(_ text: String, type: String) throws(ParseError) -> ProtoConstant {
         switch type {
         case "TYPE_STRING": return .string(Array(text.utf8))
         case "TYPE_BYTES":
@@ -141,7 +142,7 @@ struct ProtoDescriptorReader {
 
     private func extensions(
         _ members: [ProtoConstant.Member], bodies: [String: Int]
-    ) throws(SchemaError) -> [ProtoExtension] {
+    ) throws(ParseError) -> [ProtoExtension] {
         var extensions: [ProtoExtension] = []
         for member in members.records("extension") {
             let extended = member.text("extendee") ?? ""

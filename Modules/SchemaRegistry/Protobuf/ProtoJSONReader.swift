@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Makes messages from JSON, by protobuf's mapping.
 struct ProtoJSONReader {
@@ -9,21 +10,21 @@ struct ProtoJSONReader {
 
     init(types: ProtoTypes) { self.types = types }
 
-    mutating func record(_ value: JSONValue, as index: Int) throws(SchemaError) -> ProtoRecord {
+    mutating func record(_ value: JSONValue, as index: Int) throws(ParseError) -> ProtoRecord {
         depth += 1
         defer { depth -= 1 }
         guard depth <= ProtoReader.depthMax else {
-            throw SchemaError("Messages are nested deeper than \(ProtoReader.depthMax) levels.")
+            throw ParseError("Messages are nested deeper than \(ProtoReader.depthMax) levels.")
         }
         let message = types.messages[index]
         if let wellKnown = message.wellKnown { return try record(value, as: message, wellKnown) }
-        guard case .object(let members) = value else { throw SchemaError("An object is expected.") }
+        guard case .object(let members) = value else { throw ParseError("An object is expected.") }
         return try record(members, as: message)
     }
 
     private mutating func record(
         _ members: [JSONMember], as message: ProtoTypes.Message
-    ) throws(SchemaError) -> ProtoRecord {
+    ) throws(ParseError) -> ProtoRecord {
         var record = ProtoRecord()
         var oneofs: Set<Int> = []
         var numbers: Set<Int32> = []
@@ -31,11 +32,11 @@ struct ProtoJSONReader {
             guard let place = message.places[member.name] else { throw unknown(member.name, in: message) }
             let field = message.fields[place]
             guard numbers.insert(field.number).inserted else {
-                throw SchemaError("The field is there twice, under two names.", at: field.name)
+                throw ParseError("The field is there twice, under two names.", at: field.name)
             }
             if member.value == .null, !takesNull(field) { continue }
             if let oneof = field.oneof, !oneofs.insert(oneof).inserted {
-                throw SchemaError("Another field of the oneof '\(message.oneofs[oneof])' is also set.", at: field.name)
+                throw ParseError("Another field of the oneof '\(message.oneofs[oneof])' is also set.", at: field.name)
             }
             do {
                 try set(member.value, of: field, in: &record)
@@ -47,9 +48,9 @@ struct ProtoJSONReader {
         return record
     }
 
-    private func unknown(_ name: String, in message: ProtoTypes.Message) -> SchemaError {
+    private func unknown(_ name: String, in message: ProtoTypes.Message) -> ParseError {
         let nearest = Spelling.nearest(to: name, among: message.fields.lazy.map(\.jsonName))
-        return SchemaError(
+        return ParseError(
             "'\(message.name)' has no such field\(nearest.map { "; is '\($0)' meant?" } ?? ".")", at: name)
     }
 
@@ -65,12 +66,12 @@ struct ProtoJSONReader {
 
     private mutating func set(
         _ value: JSONValue, of field: ProtoTypes.Field, in record: inout ProtoRecord
-    ) throws(SchemaError) {
+    ) throws(ParseError) {
         if case .message(let index) = field.type, types.messages[index].isMapEntry {
-            guard case .object(let members) = value else { throw SchemaError("An object is expected.") }
+            guard case .object(let members) = value else { throw ParseError("An object is expected.") }
             for member in members { record.set(.record(try entry(member, as: types.messages[index])), for: field) }
         } else if field.isRepeated {
-            guard case .array(let elements) = value else { throw SchemaError("An array is expected.") }
+            guard case .array(let elements) = value else { throw ParseError("An array is expected.") }
             for (place, element) in elements.enumerated() {
                 do {
                     record.set(try self.value(element, of: field), for: field)
@@ -83,7 +84,7 @@ struct ProtoJSONReader {
         }
     }
 
-    private mutating func entry(_ member: JSONMember, as entry: ProtoTypes.Message) throws(SchemaError) -> ProtoRecord {
+    private mutating func entry(_ member: JSONMember, as entry: ProtoTypes.Message) throws(ParseError) -> ProtoRecord {
         let key: JSONValue =
             if case .scalar(.bool) = entry.fields[0].type, member.name == "true" || member.name == "false" {
                 .boolean(member.name == "true")
@@ -104,7 +105,7 @@ struct ProtoJSONReader {
 
     private mutating func value(
         _ value: JSONValue, of field: ProtoTypes.Field
-    ) throws(SchemaError) -> ProtoRecord.Value {
+    ) throws(ParseError) -> ProtoRecord.Value {
         switch field.type {
         case .message(let index): return .record(try record(value, as: index))
         case .enumeration(let index):
@@ -114,12 +115,12 @@ struct ProtoJSONReader {
             case .string(let name):
                 if let number = type.numbers[name] { return .number(UInt64(bitPattern: Int64(number))) }
                 let nearest = Spelling.nearest(to: name, among: type.numbers.keys.sorted())
-                throw SchemaError(
+                throw ParseError(
                     "'\(type.name)' has no value '\(name)'\(nearest.map { "; is '\($0)' meant?" } ?? ".")")
             default:
                 let number = try Self.integer(value, in: Int128(Int32.min)...Int128(Int32.max))
                 guard !type.isClosed || type.names[Int32(truncatingIfNeeded: number)] != nil else {
-                    throw SchemaError("'\(type.name)' has no value with the number \(Int64(bitPattern: number)).")
+                    throw ParseError("'\(type.name)' has no value with the number \(Int64(bitPattern: number)).")
                 }
                 return .number(number)
             }
@@ -127,19 +128,19 @@ struct ProtoJSONReader {
         }
     }
 
-    private static func value(_ value: JSONValue, of scalar: ProtoScalar) throws(SchemaError) -> ProtoRecord.Value {
+    private static func value(_ value: JSONValue, of scalar: ProtoScalar) throws(ParseError) -> ProtoRecord.Value {
         switch (scalar, value) {
         case (.string, .string(let text)): return .bytes(SharedBytes(text))
-        case (.string, _): throw SchemaError("A string is expected.")
+        case (.string, _): throw ParseError("A string is expected.")
         case (.bytes, .string(let text)):
-            guard let bytes = Base64.decode(text) else { throw SchemaError("The text is not valid base64.") }
+            guard let bytes = Base64.decode(text) else { throw ParseError("The text is not valid base64.") }
             return .bytes(SharedBytes(bytes))
-        case (.bytes, _): throw SchemaError("Bytes in base64 are expected.")
+        case (.bytes, _): throw ParseError("Bytes in base64 are expected.")
         case (.bool, .boolean(let value)): return .number(value ? 1 : 0)
-        case (.bool, _): throw SchemaError("true or false is expected.")
+        case (.bool, _): throw ParseError("true or false is expected.")
         case (.float, _):
             let number = try real(value)
-            guard number.isInfinite || !Float(number).isInfinite else { throw SchemaError("The number is too large.") }
+            guard number.isInfinite || !Float(number).isInfinite else { throw ParseError("The number is too large.") }
             return .number(UInt64(Float(number).bitPattern))
         case (.double, _): return .number(try real(value).bitPattern)
         case (.int32, _), (.sint32, _), (.sfixed32, _):
@@ -152,27 +153,27 @@ struct ProtoJSONReader {
     }
 
     /// A whole number, written with or without quotes; `1.0` and `1e3` are whole too.
-    private static func integer(_ value: JSONValue, in range: ClosedRange<Int128>) throws(SchemaError) -> UInt64 {
-        guard case .number(let text) = value.unquotedNumber else { throw SchemaError("A whole number is expected.") }
+    private static func integer(_ value: JSONValue, in range: ClosedRange<Int128>) throws(ParseError) -> UInt64 {
+        guard case .number(let text) = value.unquotedNumber else { throw ParseError("A whole number is expected.") }
         guard let number = Int128(text) ?? Double(text).flatMap(Int128.init(exactly:)) else {
-            throw SchemaError("\(text) is not a whole number.")
+            throw ParseError("\(text) is not a whole number.")
         }
         guard range.contains(number) else {
-            throw SchemaError("\(text) is not within \(range.lowerBound) and \(range.upperBound).")
+            throw ParseError("\(text) is not within \(range.lowerBound) and \(range.upperBound).")
         }
         return UInt64(truncatingIfNeeded: number)
     }
 
-    private static func real(_ value: JSONValue) throws(SchemaError) -> Double {
+    private static func real(_ value: JSONValue) throws(ParseError) -> Double {
         switch value {
         case .string("NaN"): return .nan
         case .string("Infinity"): return .infinity
         case .string("-Infinity"): return -.infinity
         default:
             guard case .number(let text) = value.unquotedNumber, let number = Double(text) else {
-                throw SchemaError("A number is expected.")
+                throw ParseError("A number is expected.")
             }
-            guard number.isFinite else { throw SchemaError("\(text) is too large.") }
+            guard number.isFinite else { throw ParseError("\(text) is too large.") }
             return number
         }
     }
@@ -181,7 +182,7 @@ struct ProtoJSONReader {
 
     private mutating func record(
         _ value: JSONValue, as message: ProtoTypes.Message, _ wellKnown: ProtoWellKnown
-    ) throws(SchemaError) -> ProtoRecord {
+    ) throws(ParseError) -> ProtoRecord {
         var record = ProtoRecord()
         func setTime(_ time: (seconds: Int64, nanoseconds: Int64)) {
             for (place, part) in [time.seconds, time.nanoseconds].enumerated() where part != 0 {
@@ -191,17 +192,17 @@ struct ProtoJSONReader {
         switch wellKnown {
         case .timestamp:
             guard case .string(let text) = value, let time = ProtoTime.timestamp(text) else {
-                throw SchemaError("A time like '2026-01-31T12:00:00Z' is expected.")
+                throw ParseError("A time like '2026-01-31T12:00:00Z' is expected.")
             }
             setTime(time)
         case .duration:
             guard case .string(let text) = value, let time = ProtoTime.duration(text) else {
-                throw SchemaError("A duration like '1.5s' is expected.")
+                throw ParseError("A duration like '1.5s' is expected.")
             }
             setTime(time)
         case .fieldMask:
             guard case .string(let text) = value, !text.utf8.contains(UInt8(ascii: "_")) else {
-                throw SchemaError("Paths like 'user.firstName' with commas between are expected.")
+                throw ParseError("Paths like 'user.firstName' with commas between are expected.")
             }
             for path in text.split(separator: ",") {
                 record.set(.bytes(SharedBytes(ProtoName.snakeCase(String(path)))), for: message.fields[0])
@@ -227,14 +228,14 @@ struct ProtoJSONReader {
 
     private mutating func setAny(
         _ value: JSONValue, as message: ProtoTypes.Message, in record: inout ProtoRecord
-    ) throws(SchemaError) {
-        guard case .object(let members) = value else { throw SchemaError("An object is expected.") }
+    ) throws(ParseError) {
+        guard case .object(let members) = value else { throw ParseError("An object is expected.") }
         guard !members.isEmpty else { return }
-        guard case .string(let url)? = value["@type"] else { throw SchemaError("The member '@type' is missing.") }
+        guard case .string(let url)? = value["@type"] else { throw ParseError("The member '@type' is missing.") }
         record.set(.bytes(SharedBytes(url)), for: message.fields[0])
         guard let index = types.message(url: url) else {
             guard case .string(let text)? = value["value"], let bytes = Base64.decode(text) else {
-                throw SchemaError("The schema does not have the type '\(url)'; give its bytes as 'value' in base64.")
+                throw ParseError("The schema does not have the type '\(url)'; give its bytes as 'value' in base64.")
             }
             return record.set(.bytes(SharedBytes(bytes)), for: message.fields[1])
         }

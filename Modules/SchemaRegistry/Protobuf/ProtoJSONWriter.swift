@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Shows messages as JSON, by protobuf's mapping.
 struct ProtoJSONWriter {
@@ -10,11 +11,11 @@ struct ProtoJSONWriter {
 
     init(types: ProtoTypes) { self.types = types }
 
-    mutating func json(_ record: ProtoRecord, as index: Int) throws(SchemaError) -> JSONValue {
+    mutating func json(_ record: ProtoRecord, as index: Int) throws(ParseError) -> JSONValue {
         depth += 1
         defer { depth -= 1 }
         guard depth <= ProtoReader.depthMax else {
-            throw SchemaError("Messages are nested deeper than \(ProtoReader.depthMax) levels.")
+            throw ParseError("Messages are nested deeper than \(ProtoReader.depthMax) levels.")
         }
         let message = types.messages[index]
         if let wellKnown = message.wellKnown { return try json(record, as: message, wellKnown) }
@@ -30,7 +31,7 @@ struct ProtoJSONWriter {
         return .object(members)
     }
 
-    private mutating func json(_ values: [ProtoRecord.Value], of field: ProtoTypes.Field) throws(SchemaError)
+    private mutating func json(_ values: [ProtoRecord.Value], of field: ProtoTypes.Field) throws(ParseError)
         -> JSONValue
     {
         if case .message(let index) = field.type, types.messages[index].isMapEntry {
@@ -44,7 +45,7 @@ struct ProtoJSONWriter {
 
     private mutating func json(
         _ entries: [ProtoRecord.Value], ofMapWith entry: ProtoTypes.Message
-    ) throws(SchemaError) -> JSONValue {
+    ) throws(ParseError) -> JSONValue {
         var members: [JSONMember] = []
         var places: [String: Int] = [:]
         for case .record(let record) in entries {
@@ -64,7 +65,7 @@ struct ProtoJSONWriter {
 
     private mutating func json(
         _ value: ProtoRecord.Value?, orDefaultOf field: ProtoTypes.Field
-    ) throws(SchemaError) -> JSONValue {
+    ) throws(ParseError) -> JSONValue {
         if let value { return try json(value, of: field) }
         return switch field.type {
         case .message: try json(.record(ProtoRecord()), of: field)
@@ -75,7 +76,7 @@ struct ProtoJSONWriter {
         }
     }
 
-    private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(SchemaError) -> JSONValue
+    private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(ParseError) -> JSONValue
     {
         switch (value, field.type) {
         case (.record(let record), .message(let index)): try json(record, as: index)
@@ -115,16 +116,16 @@ struct ProtoJSONWriter {
 
     private mutating func json(
         _ record: ProtoRecord, as message: ProtoTypes.Message, _ wellKnown: ProtoWellKnown
-    ) throws(SchemaError) -> JSONValue {
+    ) throws(ParseError) -> JSONValue {
         switch wellKnown {
         case .timestamp:
             guard let text = ProtoTime.timestamp(seconds: record.integer(1), nanoseconds: record.integer(2)) else {
-                throw SchemaError("The timestamp is not within the years 1 to 9999.")
+                throw ParseError("The timestamp is not within the years 1 to 9999.")
             }
             return .string(text)
         case .duration:
             guard let text = ProtoTime.duration(seconds: record.integer(1), nanoseconds: record.integer(2)) else {
-                throw SchemaError("The duration is longer than 10,000 years, or its parts differ in sign.")
+                throw ParseError("The duration is longer than 10,000 years, or its parts differ in sign.")
             }
             return .string(text)
         case .fieldMask:
@@ -148,7 +149,7 @@ struct ProtoJSONWriter {
     }
 
     /// The message inside if the schema has its type, else its bytes.
-    private mutating func json(any record: ProtoRecord) throws(SchemaError) -> JSONValue {
+    private mutating func json(any record: ProtoRecord) throws(ParseError) -> JSONValue {
         guard case .bytes(let url)? = record[1] else { return .object([]) }
         let type = String(decoding: url.array, as: UTF8.self)
         let bytes = if case .bytes(let bytes)? = record[2] { bytes } else { SharedBytes.empty }
@@ -180,7 +181,7 @@ extension ProtoTypes {
     }
 }
 
-extension SchemaError {
+extension ParseError {
     /// The error with `name` prefixed to its path.
-    func inside(_ name: String) -> SchemaError { SchemaError(message, at: path.isEmpty ? name : "\(name).\(path)") }
+    func inside(_ name: String) -> ParseError { ParseError(message, at: path.isEmpty ? name : "\(name).\(path)") }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Splits the text of a `.proto` file into tokens, in linear time.
 struct ProtoLexer {
     enum Token: Equatable {
@@ -19,13 +21,13 @@ struct ProtoLexer {
     /// The line where the current token starts, from 1.
     private(set) var line = 1
 
-    init(_ text: String) throws(SchemaError) {
+    init(_ text: String) throws(ParseError) {
         bytes = Array(text.utf8)
         try advance()
     }
 
     /// Moves to the next token.
-    mutating func advance() throws(SchemaError) {
+    mutating func advance() throws(ParseError) {
         try skipSpace()
         guard let byte = next else {
             token = .end
@@ -43,7 +45,7 @@ struct ProtoLexer {
         }
     }
 
-    func fault(_ message: String) -> SchemaError { SchemaError(message, at: "line \(line)") }
+    func fault(_ message: String) -> ParseError { ParseError(message, at: "line \(line)") }
 
     // MARK: Bytes
 
@@ -61,14 +63,14 @@ struct ProtoLexer {
         byte.map { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
     }
 
-    private mutating func readWord() throws(SchemaError) -> String {
+    private mutating func readWord() throws(ParseError) -> String {
         let start = position
         while let byte = next, Self.isLetter(byte) || Self.isDigit(byte) { position += 1 }
         guard position - start <= ProtoName.byteCountMax else { throw fault("The name is too long.") }
         return String(decoding: bytes[start..<position], as: UTF8.self)
     }
 
-    private mutating func skipSpace() throws(SchemaError) {
+    private mutating func skipSpace() throws(ParseError) {
         while let byte = next {
             switch (byte, following) {
             case (0x0a, _):
@@ -82,7 +84,7 @@ struct ProtoLexer {
         }
     }
 
-    private mutating func skipBlockComment() throws(SchemaError) {
+    private mutating func skipBlockComment() throws(ParseError) {
         let start = line
         position += 2
         while let byte = next {
@@ -93,11 +95,11 @@ struct ProtoLexer {
             if byte == 0x0a { line += 1 }
             position += 1
         }
-        throw SchemaError("The comment that starts here has no end.", at: "line \(start)")
+        throw ParseError("The comment that starts here has no end.", at: "line \(start)")
     }
 
     /// Reads a number with any letters attached to it, so that `1x` is refused as a whole.
-    private mutating func readNumber() throws(SchemaError) -> String {
+    private mutating func readNumber() throws(ParseError) -> String {
         let start = position
         while let byte = next, Self.isLetter(byte) || Self.isDigit(byte) || byte == UInt8(ascii: ".") {
             position += 1
@@ -115,7 +117,7 @@ struct ProtoLexer {
 
     // MARK: Strings
 
-    private mutating func readString(until quote: UInt8) throws(SchemaError) -> [UInt8] {
+    private mutating func readString(until quote: UInt8) throws(ParseError) -> [UInt8] {
         position += 1
         var unescaped: [UInt8] = []
         while let byte = next, byte != 0x0a {
@@ -129,7 +131,7 @@ struct ProtoLexer {
         throw fault("The string has no end.")
     }
 
-    private mutating func readEscape(into unescaped: inout [UInt8]) throws(SchemaError) {
+    private mutating func readEscape(into unescaped: inout [UInt8]) throws(ParseError) {
         guard let byte = next else { throw fault("The string has no end.") }
         position += 1
         switch byte {
@@ -156,7 +158,7 @@ struct ProtoLexer {
         }
     }
 
-    private mutating func readDigits(radix: Int, countMax: Int) throws(SchemaError) -> UInt32 {
+    private mutating func readDigits(radix: Int, countMax: Int) throws(ParseError) -> UInt32 {
         var value: UInt32 = 0
         var count = 0
         while count < countMax, let byte = next, let digit = Character(Unicode.Scalar(byte)).hexDigitValue,

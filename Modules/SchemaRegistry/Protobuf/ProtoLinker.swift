@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Finds the files that a schema imports, and resolves the names in them.
 ///
 /// It refuses what cannot be resolved. It skips rules that only protobuf's compiler enforces, because Confluent's
@@ -27,7 +29,7 @@ struct ProtoLinker {
     /// - Parameter references: The texts of files by the names under which they are imported.
     static func link(
         _ file: ProtoFile, references: [String: String], limits: SchemaLimits
-    ) throws(SchemaError) -> ProtoTypes {
+    ) throws(ParseError) -> ProtoTypes {
         let imports = file.imports.map(\.path)
         do {
             return try link(file, with: imports, references: references, limits: limits)
@@ -41,7 +43,7 @@ struct ProtoLinker {
 
     private static func link(
         _ file: ProtoFile, with imports: [String], references: [String: String], limits: SchemaLimits
-    ) throws(SchemaError) -> ProtoTypes {
+    ) throws(ParseError) -> ProtoTypes {
         var linker = ProtoLinker()
         var imported: [String: [Int]] = [:]
         for (path, file) in try linker.read(imports, references: references, limits: limits) {
@@ -63,7 +65,7 @@ struct ProtoLinker {
     /// The files at `paths` and all that they import, each once.
     private mutating func read(
         _ paths: [String], references: [String: String], limits: SchemaLimits
-    ) throws(SchemaError) -> [(path: String, file: ProtoFile)] {
+    ) throws(ParseError) -> [(path: String, file: ProtoFile)] {
         var files: [(path: String, file: ProtoFile)] = []
         var known: Set<String> = []
         var byteCount = 0
@@ -74,13 +76,13 @@ struct ProtoLinker {
             if let text = references[path] {
                 byteCount += text.utf8.count
                 guard known.count <= limits.referenceCountMax, byteCount <= limits.byteCountMax else {
-                    throw SchemaError(
+                    throw ParseError(
                         "The imports are more than \(limits.referenceCountMax) files or \(limits.byteCountMax) bytes.")
                 }
                 do {
                     file = try ProtobufSchema.readFile(text, limits: limits)
                 } catch {
-                    throw SchemaError(error.message, at: "\(path), \(error.path)")
+                    throw ParseError(error.message, at: "\(path), \(error.path)")
                 }
             } else if let builtIn = ProtoLibrary.files[path] {
                 file = builtIn
@@ -96,7 +98,7 @@ struct ProtoLinker {
 
     // MARK: Declaring
 
-    private mutating func declare(_ file: ProtoFile) throws(SchemaError) -> [Int] {
+    private mutating func declare(_ file: ProtoFile) throws(ParseError) -> [Int] {
         let package = file.package ?? ""
         let inside = Surroundings(
             name: package, package: package, syntax: file.syntax,
@@ -108,7 +110,7 @@ struct ProtoLinker {
         return indexes
     }
 
-    private mutating func declare(_ message: ProtoMessage, in around: Surroundings) throws(SchemaError) -> Int {
+    private mutating func declare(_ message: ProtoMessage, in around: Surroundings) throws(ParseError) -> Int {
         let index = types.messages.count
         var inside = around
         inside.name = try define(message.name, in: around, as: .message(index))
@@ -124,15 +126,15 @@ struct ProtoLinker {
         return index
     }
 
-    private mutating func declare(_ type: ProtoEnum, in around: Surroundings) throws(SchemaError) {
+    private mutating func declare(_ type: ProtoEnum, in around: Surroundings) throws(ParseError) {
         let name = try define(type.name, in: around, as: .enumeration(types.enums.count))
         var linked = ProtoTypes.Enumeration(name: name, package: around.package)
         linked.isClosed = around.features.changed(by: type.options).isEnumClosed
-        guard let first = type.values.first else { throw SchemaError("The enum has no value.", at: name) }
+        guard let first = type.values.first else { throw ParseError("The enum has no value.", at: name) }
         linked.defaultNumber = linked.isClosed ? first.number : 0
         for value in type.values {
             guard linked.numbers.updateValue(value.number, forKey: value.name) == nil else {
-                throw SchemaError("The enum has two values of that name.", at: "\(name).\(value.name)")
+                throw ParseError("The enum has two values of that name.", at: "\(name).\(value.name)")
             }
             if linked.names[value.number] == nil { linked.names[value.number] = value.name }
         }
@@ -142,13 +144,13 @@ struct ProtoLinker {
     /// Gives a type its full name.
     private mutating func define(
         _ name: String, in around: Surroundings, as reference: ProtoTypes.Reference
-    ) throws(SchemaError) -> String {
+    ) throws(ParseError) -> String {
         let name = around.name.isEmpty ? name : "\(around.name).\(name)"
         guard name.utf8.count <= ProtoName.byteCountMax else {
-            throw SchemaError("The name is longer than \(ProtoName.byteCountMax) bytes.", at: name)
+            throw ParseError("The name is longer than \(ProtoName.byteCountMax) bytes.", at: name)
         }
         guard types.references.updateValue(reference, forKey: name) == nil else {
-            throw SchemaError("The type is defined twice.", at: name)
+            throw ParseError("The type is defined twice.", at: name)
         }
         return name
     }
@@ -157,12 +159,12 @@ struct ProtoLinker {
 
     private mutating func linkFields(
         of message: ProtoMessage, at index: Int, _ inside: Surroundings
-    ) throws(SchemaError) {
+    ) throws(ParseError) {
         var fields: [ProtoTypes.Field] = []
         for field in message.fields { fields.append(try link(field, in: inside)) }
         for (place, oneof) in message.oneofs.enumerated() {
             guard !oneof.fields.isEmpty else {
-                throw SchemaError("The oneof has no field.", at: "\(inside.name).\(oneof.name)")
+                throw ParseError("The oneof has no field.", at: "\(inside.name).\(oneof.name)")
             }
             for field in oneof.fields { fields.append(try link(field, in: inside, oneof: place)) }
         }
@@ -175,7 +177,7 @@ struct ProtoLinker {
         types.messages[index].wellKnown = ProtoWellKnown(types.messages[index], in: types)
     }
 
-    private mutating func linkExtensions() throws(SchemaError) {
+    private mutating func linkExtensions() throws(ParseError) {
         var added: [(index: Int, field: ProtoTypes.Field)] = []
         for (type, around) in extensions {
             guard let name = types.resolve(type.extended, in: around.name),
@@ -198,14 +200,14 @@ struct ProtoLinker {
 
     private mutating func link(
         _ field: ProtoField, in around: Surroundings, oneof: Int? = nil
-    ) throws(SchemaError) -> ProtoTypes.Field {
+    ) throws(ParseError) -> ProtoTypes.Field {
         let place = around.name.isEmpty ? field.name : "\(around.name).\(field.name)"
         guard (1...Self.fieldNumberMax).contains(field.number) else {
-            throw SchemaError(
+            throw ParseError(
                 "\(field.number) is not a field number; those are 1 to \(Self.fieldNumberMax).", at: place)
         }
         if let fault = faultOfLabel(field, syntax: around.syntax, isInOneof: oneof != nil) {
-            throw SchemaError(fault, at: place)
+            throw ParseError(fault, at: place)
         }
         if !field.options.isEmpty { types.fieldOptions[place] = field.options }
         var features = around.features.changed(by: field.options)
@@ -241,7 +243,7 @@ struct ProtoLinker {
 
     private func type(
         _ path: String, in around: Surroundings, at place: String
-    ) throws(SchemaError) -> ProtoTypes.FieldType {
+    ) throws(ParseError) -> ProtoTypes.FieldType {
         if let scalar = ProtoScalar(rawValue: path) { return .scalar(scalar) }
         guard let name = types.resolve(path, in: around.name), let reference = types.references[name] else {
             throw unresolved(path, at: place)
@@ -255,12 +257,12 @@ struct ProtoLinker {
     /// Adds the message that represents a map entry on the wire.
     private mutating func declareEntry(
         keyType: String, value: ProtoTypes.Field, at place: String, in around: Surroundings
-    ) throws(SchemaError) -> Int {
+    ) throws(ParseError) -> Int {
         var key = value
         (key.name, key.jsonName, key.number) = ("key", "key", 1)
         key.type = try type(keyType, in: around, at: place)
         guard key.canBeKey else {
-            throw SchemaError("The key of a map is a whole number, a bool or a string.", at: place)
+            throw ParseError("The key of a map is a whole number, a bool or a string.", at: place)
         }
         var value = value
         (value.name, value.jsonName, value.number) = ("value", "value", 2)
@@ -271,7 +273,7 @@ struct ProtoLinker {
         return types.messages.count - 1
     }
 
-    private func check(_ service: ProtoService) throws(SchemaError) {
+    private func check(_ service: ProtoService) throws(ParseError) {
         for method in service.methods {
             for side in [method.request, method.response] where types.resolve(side.type, in: types.package) == nil {
                 throw unresolved(side.type, at: "\(service.name).\(method.name)")
@@ -279,10 +281,10 @@ struct ProtoLinker {
         }
     }
 
-    private func unresolved(_ path: String, at place: String) -> SchemaError {
-        guard !missing.isEmpty else { return SchemaError("The type '\(path)' is not defined.", at: place) }
+    private func unresolved(_ path: String, at place: String) -> ParseError {
+        guard !missing.isEmpty else { return ParseError("The type '\(path)' is not defined.", at: place) }
         let files = missing.prefix(3).map { "'\($0)'" }.joined(separator: ", ")
-        return SchemaError("The type '\(path)' is not defined, and no reference has the imported \(files).", at: place)
+        return ParseError("The type '\(path)' is not defined, and no reference has the imported \(files).", at: place)
     }
 }
 
@@ -302,18 +304,18 @@ extension ProtoTypes.Field {
 
 extension ProtoTypes.Message {
     /// Adds fields and keeps all in the order of their numbers.
-    fileprivate mutating func add(_ added: [ProtoTypes.Field]) throws(SchemaError) {
+    fileprivate mutating func add(_ added: [ProtoTypes.Field]) throws(ParseError) {
         fields = (fields + added).sorted { $0.number < $1.number }
         // Key and value are written even if they have their default values.
         if isMapEntry { for place in fields.indices { fields[place].presence = .explicit } }
         for (field, next) in zip(fields, fields.dropFirst()) where field.number == next.number {
-            throw SchemaError("'\(field.name)' has the number \(next.number) as well.", at: "\(name).\(next.name)")
+            throw ParseError("'\(field.name)' has the number \(next.number) as well.", at: "\(name).\(next.name)")
         }
         required = fields.filter { $0.presence == .required }.map(\.number)
         places = [:]
         for (place, field) in fields.enumerated() {
             guard places.updateValue(place, forKey: field.name) == nil else {
-                throw SchemaError("The message has two fields of that name.", at: "\(name).\(field.name)")
+                throw ParseError("The message has two fields of that name.", at: "\(name).\(field.name)")
             }
         }
         // If a field's name equals another field's JSON name, the field name wins.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 extension ProtoParser {
     /// Reads the bracketed options after a field, a value or a range, if there are any.
-    mutating func readInlineOptions() throws(SchemaError) -> [ProtoOption] {
+    mutating func readInlineOptions() throws(ParseError) -> [ProtoOption] {
         var options: [ProtoOption] = []
         guard try take("[") else { return options }
         repeat { options.append(try readOption()) } while try take(",")
@@ -10,7 +12,7 @@ extension ProtoParser {
         return options
     }
 
-    mutating func readOption() throws(SchemaError) -> ProtoOption {
+    mutating func readOption() throws(ParseError) -> ProtoOption {
         var name = ""
         repeat {
             if !name.isEmpty { name += "." }
@@ -25,7 +27,7 @@ extension ProtoParser {
         return ProtoOption(name: name, value: try readConstant(depth: 1))
     }
 
-    private mutating func readConstant(depth: Int) throws(SchemaError) -> ProtoConstant {
+    private mutating func readConstant(depth: Int) throws(ParseError) -> ProtoConstant {
         guard depth <= depthMax else { throw lexer.fault("The option is nested deeper than \(depthMax) levels.") }
         let sign = try take("-") ? "-" : ""
         if sign.isEmpty {
@@ -55,7 +57,7 @@ extension ProtoParser {
     /// Reads the members of a message in protobuf's text format. A repeated member becomes a list.
     private mutating func readMembers(
         until close: Unicode.Scalar, depth: Int
-    ) throws(SchemaError) -> [ProtoConstant.Member] {
+    ) throws(ParseError) -> [ProtoConstant.Member] {
         var members: [ProtoConstant.Member] = []
         var places: [String: Int] = [:]
         while try !take(close) {

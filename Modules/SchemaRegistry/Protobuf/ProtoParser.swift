@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Reads the text of a `.proto` file: proto2, proto3 and editions.
 ///
 /// It takes what the grammar allows. Whether names and numbers fit together is for `ProtoLinker` to say.
@@ -7,12 +9,12 @@ struct ProtoParser {
     var lexer: ProtoLexer
     let depthMax: Int
 
-    static func parse(_ text: String, depthMax: Int) throws(SchemaError) -> ProtoFile {
+    static func parse(_ text: String, depthMax: Int) throws(ParseError) -> ProtoFile {
         var parser = ProtoParser(lexer: try ProtoLexer(text), depthMax: depthMax)
         return try parser.readFile()
     }
 
-    private mutating func readFile() throws(SchemaError) -> ProtoFile {
+    private mutating func readFile() throws(ParseError) -> ProtoFile {
         var file = ProtoFile()
         file.syntax = try readSyntax()
         while lexer.token != .end {
@@ -32,7 +34,7 @@ struct ProtoParser {
         return file
     }
 
-    private mutating func readSyntax() throws(SchemaError) -> ProtoFile.Syntax? {
+    private mutating func readSyntax() throws(ParseError) -> ProtoFile.Syntax? {
         guard case .word(let word) = lexer.token, word == "syntax" || word == "edition" else { return nil }
         try lexer.advance()
         try expect("=")
@@ -46,7 +48,7 @@ struct ProtoParser {
         }
     }
 
-    private mutating func readImport() throws(SchemaError) -> ProtoFile.Import {
+    private mutating func readImport() throws(ParseError) -> ProtoFile.Import {
         var modifier: String?
         if case .word(let word) = lexer.token, ["public", "weak", "option"].contains(word) {
             modifier = word
@@ -60,7 +62,7 @@ struct ProtoParser {
     /// Reads a message or an enum if `word` starts one.
     private mutating func readType(
         _ word: String, messages: inout [ProtoMessage], enums: inout [ProtoEnum], depth: Int
-    ) throws(SchemaError) -> Bool {
+    ) throws(ParseError) -> Bool {
         var keyword = word
         var visibility: String?
         if word == "export" || word == "local", case .word(let next) = lexer.token, next == "message" || next == "enum"
@@ -80,7 +82,7 @@ struct ProtoParser {
         return true
     }
 
-    private mutating func readBody(of message: inout ProtoMessage, depth: Int) throws(SchemaError) {
+    private mutating func readBody(of message: inout ProtoMessage, depth: Int) throws(ParseError) {
         guard depth <= depthMax else { throw lexer.fault("Messages are nested deeper than \(depthMax) levels.") }
         try expect("{")
         while try !take("}") {
@@ -109,7 +111,7 @@ struct ProtoParser {
     ///   - groups: Gets the body of the field, if it is a group.
     private mutating func readField(
         startingWith word: String?, groups: inout [ProtoMessage], depth: Int
-    ) throws(SchemaError) -> ProtoField {
+    ) throws(ParseError) -> ProtoField {
         var word = word
         let label = word.flatMap(ProtoField.Label.init)
         if label != nil {
@@ -138,7 +140,7 @@ struct ProtoParser {
 
     private mutating func readGroup(
         _ label: ProtoField.Label?, groups: inout [ProtoMessage], depth: Int
-    ) throws(SchemaError) -> ProtoField {
+    ) throws(ParseError) -> ProtoField {
         var body = ProtoMessage(name: try readName(), isPartOfField: true)
         try expect("=")
         let number = try readInteger()
@@ -150,7 +152,7 @@ struct ProtoParser {
             body: groups.count - 1)
     }
 
-    private mutating func readOneof(groups: inout [ProtoMessage], depth: Int) throws(SchemaError) -> ProtoOneof {
+    private mutating func readOneof(groups: inout [ProtoMessage], depth: Int) throws(ParseError) -> ProtoOneof {
         var oneof = ProtoOneof(name: try readName())
         try expect("{")
         while try !take("}") {
@@ -171,7 +173,7 @@ struct ProtoParser {
 
     private mutating func readExtension(
         groups: inout [ProtoMessage], depth: Int
-    ) throws(SchemaError) -> ProtoExtension {
+    ) throws(ParseError) -> ProtoExtension {
         var extended = ProtoExtension(extended: try readPath())
         try expect("{")
         while try !take("}") {
@@ -187,7 +189,7 @@ struct ProtoParser {
     }
 
     /// What follows `reserved` or `extensions`.
-    private mutating func readRanges() throws(SchemaError) -> ProtoRanges {
+    private mutating func readRanges() throws(ParseError) -> ProtoRanges {
         var ranges = ProtoRanges()
         repeat {
             switch lexer.token {
@@ -210,7 +212,7 @@ struct ProtoParser {
 
     // MARK: Enums and services
 
-    private mutating func readEnum(visibility: String?) throws(SchemaError) -> ProtoEnum {
+    private mutating func readEnum(visibility: String?) throws(ParseError) -> ProtoEnum {
         var type = ProtoEnum(name: try readName(), visibility: visibility)
         try expect("{")
         while try !take("}") {
@@ -236,7 +238,7 @@ struct ProtoParser {
         return type
     }
 
-    private mutating func readService() throws(SchemaError) -> ProtoService {
+    private mutating func readService() throws(ParseError) -> ProtoService {
         var service = ProtoService(name: try readName())
         try expect("{")
         while try !take("}") {
@@ -250,7 +252,7 @@ struct ProtoParser {
         return service
     }
 
-    private mutating func readMethod() throws(SchemaError) -> ProtoService.Method {
+    private mutating func readMethod() throws(ParseError) -> ProtoService.Method {
         let name = try readName()
         let request = try readSide()
         guard try takeWord("returns") else { throw unexpected("'returns'") }
@@ -267,7 +269,7 @@ struct ProtoParser {
         return method
     }
 
-    private mutating func readSide() throws(SchemaError) -> ProtoService.Method.Side {
+    private mutating func readSide() throws(ParseError) -> ProtoService.Method.Side {
         try expect("(")
         let isStream = try takeWord("stream")
         let type = try readPath()
@@ -277,7 +279,7 @@ struct ProtoParser {
 
     // MARK: Words
 
-    func unexpected(_ wanted: String) -> SchemaError {
+    func unexpected(_ wanted: String) -> ParseError {
         switch lexer.token {
         case .end: lexer.fault("The text ends where \(wanted) is expected.")
         case .word(let text), .number(let text): lexer.fault("Expected \(wanted), not '\(text)'.")
@@ -287,38 +289,38 @@ struct ProtoParser {
     }
 
     /// Steps over `symbol` if it is next.
-    mutating func take(_ symbol: Unicode.Scalar) throws(SchemaError) -> Bool {
+    mutating func take(_ symbol: Unicode.Scalar) throws(ParseError) -> Bool {
         guard lexer.token == .symbol(symbol) else { return false }
         try lexer.advance()
         return true
     }
 
-    private mutating func takeWord(_ word: String) throws(SchemaError) -> Bool {
+    private mutating func takeWord(_ word: String) throws(ParseError) -> Bool {
         guard lexer.token == .word(word) else { return false }
         try lexer.advance()
         return true
     }
 
-    mutating func expect(_ symbol: Unicode.Scalar) throws(SchemaError) {
+    mutating func expect(_ symbol: Unicode.Scalar) throws(ParseError) {
         guard try take(symbol) else { throw unexpected("'\(symbol)'") }
     }
 
     /// Consumes the semicolon that must follow `statement`.
-    private mutating func endStatement<Statement>(_ statement: Statement) throws(SchemaError) -> Statement {
+    private mutating func endStatement<Statement>(_ statement: Statement) throws(ParseError) -> Statement {
         try expect(";")
         return statement
     }
 
-    mutating func readWord(_ wanted: String) throws(SchemaError) -> String {
+    mutating func readWord(_ wanted: String) throws(ParseError) -> String {
         guard case .word(let word) = lexer.token else { throw unexpected(wanted) }
         try lexer.advance()
         return word
     }
 
-    private mutating func readName() throws(SchemaError) -> String { try readWord("a name") }
+    private mutating func readName() throws(ParseError) -> String { try readWord("a name") }
 
     /// A name with the packages and messages around it.
-    mutating func readPath(startingWith word: String? = nil) throws(SchemaError) -> String {
+    mutating func readPath(startingWith word: String? = nil) throws(ParseError) -> String {
         var path = ""
         if let word {
             path = word
@@ -331,7 +333,7 @@ struct ProtoParser {
         return path
     }
 
-    private mutating func readInteger() throws(SchemaError) -> Int32 {
+    private mutating func readInteger() throws(ParseError) -> Int32 {
         let sign = try take("-") ? "-" : ""
         guard case .number(let text) = lexer.token else { throw unexpected("a number") }
         guard let value = ProtoNumber.integer(sign + text).flatMap(Int32.init(exactly:)) else {
@@ -342,7 +344,7 @@ struct ProtoParser {
     }
 
     /// Reads one or more adjacent string literals as one string.
-    mutating func readBytes() throws(SchemaError) -> [UInt8] {
+    mutating func readBytes() throws(ParseError) -> [UInt8] {
         var bytes: [UInt8] = []
         guard case .string = lexer.token else { throw unexpected("a string") }
         while case .string(let part) = lexer.token {
@@ -352,7 +354,7 @@ struct ProtoParser {
         return bytes
     }
 
-    private mutating func readString() throws(SchemaError) -> String {
+    private mutating func readString() throws(ParseError) -> String {
         String(decoding: try readBytes(), as: UTF8.self)
     }
 }

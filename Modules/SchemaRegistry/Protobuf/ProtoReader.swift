@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// Reads messages from untrusted bytes. Unknown fields are skipped.
 struct ProtoReader {
@@ -14,26 +15,26 @@ struct ProtoReader {
     init(types: ProtoTypes) { self.types = types }
 
     /// Throws unless `bytes` are one valid message.
-    func check(_ bytes: SharedBytes, as message: Int) throws(SchemaError) {
+    func check(_ bytes: SharedBytes, as message: Int) throws(ParseError) {
         var reader = self
         reader.keepsValues = types.hasRequired
         _ = try reader.read(bytes, as: message)
     }
 
-    func read(_ bytes: SharedBytes, as message: Int) throws(SchemaError) -> ProtoRecord {
+    func read(_ bytes: SharedBytes, as message: Int) throws(ParseError) -> ProtoRecord {
         var record = ProtoRecord()
         do {
             var reader = ByteReader(bytes)
             try read(&reader, as: types.messages[message], group: nil, into: &record, depth: 1)
         } catch {
-            throw SchemaError("The bytes are not a valid '\(types.messages[message].name)': \(error).")
+            throw ParseError("The bytes are not a valid '\(types.messages[message].name)': \(error).")
         }
         if types.hasRequired { try checkRequired(record, as: types.messages[message]) }
         return record
     }
 
     /// Checks required fields on the complete message, because a message may arrive in several parts.
-    private func checkRequired(_ record: ProtoRecord, as message: ProtoTypes.Message) throws(SchemaError) {
+    private func checkRequired(_ record: ProtoRecord, as message: ProtoTypes.Message) throws(ParseError) {
         try message.checkRequired(record)
         for number in record.values.keys.sorted() {
             guard let field = message.field(number), case .message(let index) = field.type else { continue }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// The values of one message by field number. The message's type gives them their meaning.
 struct ProtoRecord: Sendable {
@@ -52,8 +53,8 @@ struct ProtoRecord: Sendable {
 }
 
 extension ProtoTypes.Message {
-    func checkRequired(_ record: ProtoRecord) throws(SchemaError) {
+    func checkRequired(_ record: ProtoRecord) throws(ParseError) {
         guard let missing = required.first(where: { record[$0] == nil }), let field = field(missing) else { return }
-        throw SchemaError("The required field is missing.", at: field.name)
+        throw ParseError("The required field is missing.", at: field.name)
     }
 }

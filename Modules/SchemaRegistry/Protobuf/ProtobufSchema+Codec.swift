@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 extension ProtobufSchema {
     /// Reads the message indexes that serializers write between the schema id and the message.
@@ -8,7 +9,7 @@ extension ProtobufSchema {
     /// - Returns: The indexes for `decode(_:message:)`, and how many bytes they take.
     public static func messageIndexes(
         in payload: some Collection<UInt8>
-    ) throws(SchemaError) -> (indexes: [Int], byteCount: Int) {
+    ) throws(ParseError) -> (indexes: [Int], byteCount: Int) {
         var reader = ByteReader(SharedBytes(Array(payload.prefix(indexesByteCountMax))))
         do {
             let count = try reader.checkCount(Int(try reader.readVarint32()), elementByteCountMin: 1)
@@ -17,7 +18,7 @@ extension ProtobufSchema {
             // An empty list means the first message, which is by far the most common case.
             return (indexes.isEmpty ? [0] : indexes, reader.position)
         } catch {
-            throw SchemaError("The payload does not begin with valid message indexes: \(error).")
+            throw ParseError("The payload does not begin with valid message indexes: \(error).")
         }
     }
 
@@ -28,12 +29,12 @@ extension ProtobufSchema {
     ///
     /// - Parameter indexes: The message's path as serializers write it: an index in the file, then one per nesting
     ///   level.
-    public func check(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(SchemaError) {
+    public func check(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(ParseError) {
         try ProtoReader(types: types).check(SharedBytes(Array(bytes)), as: try message(indexes))
     }
 
     /// Shows a message as JSON, by protobuf's mapping.
-    public func decode(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(SchemaError) -> JSONValue {
+    public func decode(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(ParseError) -> JSONValue {
         let index = try message(indexes)
         let record = try ProtoReader(types: types).read(SharedBytes(Array(bytes)), as: index)
         var writer = ProtoJSONWriter(types: types)
@@ -41,7 +42,7 @@ extension ProtobufSchema {
     }
 
     /// Makes the bytes of a message from its JSON.
-    public func encode(_ value: JSONValue, message indexes: [Int] = [0]) throws(SchemaError) -> [UInt8] {
+    public func encode(_ value: JSONValue, message indexes: [Int] = [0]) throws(ParseError) -> [UInt8] {
         let index = try message(indexes)
         var reader = ProtoJSONReader(types: types)
         let record = try reader.record(value, as: index)
@@ -50,14 +51,14 @@ extension ProtobufSchema {
         return writer.bytes
     }
 
-    func message(_ indexes: [Int]) throws(SchemaError) -> Int {
+    func message(_ indexes: [Int]) throws(ParseError) -> Int {
         var places = types.ownMessages
         var found: Int?
         for index in indexes {
             found = places[safe: index]
             places = found.map { types.messages[$0].messages } ?? []
         }
-        guard let found else { throw SchemaError("The schema has no message at \(indexes).") }
+        guard let found else { throw ParseError("The schema has no message at \(indexes).") }
         return found
     }
 }

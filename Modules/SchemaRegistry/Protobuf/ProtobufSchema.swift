@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// A `.proto` file with all that it imports.
 ///
 /// The text may also be a `FileDescriptorProto` in base64, as some clients register their schemas.
@@ -7,14 +9,14 @@ public struct ProtobufSchema: Schema {
     let file: ProtoFile
     let types: ProtoTypes
 
-    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(SchemaError) {
+    public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
         file = try Self.readFile(source.text, limits: limits)
         types = try ProtoLinker.link(file, references: source.references, limits: limits)
     }
 
-    static func readFile(_ text: String, limits: SchemaLimits) throws(SchemaError) -> ProtoFile {
+    static func readFile(_ text: String, limits: SchemaLimits) throws(ParseError) -> ProtoFile {
         guard text.utf8.count <= limits.byteCountMax else {
-            throw SchemaError("The schema has \(text.utf8.count) bytes; allowed are \(limits.byteCountMax).")
+            throw ParseError("The schema has \(text.utf8.count) bytes; allowed are \(limits.byteCountMax).")
         }
         if let descriptor = Base64.decode(text), !descriptor.isEmpty {
             return try ProtoDescriptorReader.file(descriptor, depthMax: limits.depthMax)

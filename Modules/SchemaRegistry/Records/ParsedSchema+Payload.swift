@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 // A payload is what follows the `SchemaTag` of a key or value, as Confluent's serializers write it.
 
 extension ParsedSchema {
     /// Avro in its JSON encoding, Protobuf by its JSON mapping, and JSON as it is, without a look at the schema.
-    public func decode(payload: some Collection<UInt8>) throws(SchemaError) -> JSONValue {
+    public func decode(payload: some Collection<UInt8>) throws(ParseError) -> JSONValue {
         switch self {
         case .avro(let schema):
             guard case .primitive(.bytes) = schema.type.form else { return try schema.decode(payload) }
@@ -21,7 +22,7 @@ extension ParsedSchema {
 
     /// - Parameter indexes: Which message of a Protobuf schema the value is.
     /// - Throws: when the value does not fit the schema.
-    public func payload(of value: JSONValue, message indexes: [Int] = [0]) throws(SchemaError) -> [UInt8] {
+    public func payload(of value: JSONValue, message indexes: [Int] = [0]) throws(ParseError) -> [UInt8] {
         switch self {
         case .avro(let schema):
             let bytes = try schema.encode(value)

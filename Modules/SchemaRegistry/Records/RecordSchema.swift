@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// A registered schema, ready to check the payloads of records.
 ///
@@ -8,16 +9,16 @@ internal import Primitives
 final class RecordSchema: Sendable {
     private let schema: ParsedSchema
     /// A faulty rule matters only to topics that enforce rules.
-    let contract: Result<Contract, SchemaError>
+    let contract: Result<Contract, ParseError>
 
-    init(_ definition: SchemaDefinition, _ source: SchemaSource) throws(SchemaError) {
+    init(_ definition: SchemaDefinition, _ source: SchemaSource) throws(ParseError) {
         let schema = try ParsedSchema(definition.format, source)
         self.schema = schema
-        contract = Result { () throws(SchemaError) in try Contract(schema, definition) }
+        contract = Result { () throws(ParseError) in try Contract(schema, definition) }
     }
 
     /// The name that serializers put into subjects; nil for a JSON schema without a title.
-    func recordName(message: [Int]) throws(SchemaError) -> String? {
+    func recordName(message: [Int]) throws(ParseError) -> String? {
         switch schema {
         case .avro(let avro): avro.type.form.name(among: avro.definitions)
         case .json(let json): json.title
@@ -26,7 +27,7 @@ final class RecordSchema: Sendable {
     }
 
     /// - Throws: the first reason why `payload` is not exactly one value of the schema.
-    func validate(_ payload: SharedBytes, message: [Int]) throws(SchemaError) {
+    func validate(_ payload: SharedBytes, message: [Int]) throws(ParseError) {
         switch schema {
         case .avro(let avro): try avro.validate(payload)
         case .json(let json): if let error = json.validate(try JSONValue(parsing: payload.array)).first { throw error }

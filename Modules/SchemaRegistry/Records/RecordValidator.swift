@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Text
 
 /// Checks keys and values against the requirements of a topic, by one image of the registry.
 public struct RecordValidator: Sendable {
@@ -108,7 +109,7 @@ public struct RecordValidator: Sendable {
         } catch {
             throw RecordViolation(.unknownSchema, "schema \(tag.text) of the \(part) cannot be read: \(error)")
         }
-        do throws(SchemaError) {
+        do throws(ParseError) {
             let message: (indexes: [Int], byteCount: Int) =
                 version.definition.format == .protobuf
                 ? try ProtobufSchema.messageIndexes(in: bytes.dropFirst(tag.byteCount)) : ([0], 0)
@@ -121,7 +122,7 @@ public struct RecordValidator: Sendable {
         }
     }
 
-    private static func mismatch(_ part: RecordPart, _ tag: SchemaTag, _ error: SchemaError) -> RecordViolation {
+    private static func mismatch(_ part: RecordPart, _ tag: SchemaTag, _ error: ParseError) -> RecordViolation {
         RecordViolation(.invalidPayload, "the \(part) does not match schema \(tag.text): \(error)")
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Parsed schemas. When the cache is full, it drops the half that was used least recently.
 public struct SchemaCache: Sendable {
     private struct Entry: Sendable {
@@ -24,7 +26,7 @@ public struct SchemaCache: Sendable {
 
     public var count: Int { entries.count }
 
-    mutating func schema(of version: SchemaVersion, in image: RegistryImage) throws(SchemaError) -> RecordSchema {
+    mutating func schema(of version: SchemaVersion, in image: RegistryImage) throws(ParseError) -> RecordSchema {
         let key = ObjectIdentifier(version)
         useCount += 1
         entries[key]?.lastUse = useCount

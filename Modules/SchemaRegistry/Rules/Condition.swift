@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// One rule that a broker checks.
 struct Condition: Sendable {
     let rule: Rule
@@ -10,7 +12,7 @@ struct Condition: Sendable {
     private let needsTags: Bool
 
     /// The conditions of a definition that can be judged on stored bytes.
-    static func all(in definition: SchemaDefinition) throws(SchemaError) -> [Condition] {
+    static func all(in definition: SchemaDefinition) throws(ParseError) -> [Condition] {
         let ruleSet = definition.ruleSet
         // An encoding rule turns the whole payload into bytes that only clients can read.
         guard [nil, "ALL", "SERVER"].contains(ruleSet.enableAt),

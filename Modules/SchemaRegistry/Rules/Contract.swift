@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// One rule that a record breaks.
 public struct RuleViolation: Hashable, Sendable, CustomStringConvertible {
@@ -24,7 +25,7 @@ public struct Contract: Sendable {
     private let hasFieldConditions: Bool
 
     /// - Throws: when a condition that the broker has to check is not valid CEL.
-    public init(_ schema: ParsedSchema, _ definition: SchemaDefinition) throws(SchemaError) {
+    public init(_ schema: ParsedSchema, _ definition: SchemaDefinition) throws(ParseError) {
         self.schema = schema
         conditions = try Condition.all(in: definition)
         metadataTags = try MetadataTags(conditions.isEmpty ? SchemaMetadata() : definition.metadata)

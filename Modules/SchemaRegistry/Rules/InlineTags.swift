@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 // Avro and JSON Schema keep tags in a member `confluent:tags`; Protobuf keeps them in an option.
 
 extension JSONMember {

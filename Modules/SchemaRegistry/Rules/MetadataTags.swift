@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The tags that a schema's metadata gives to fields by their full names.
 ///
 /// In a path, `*` stands for any text without a dot, `?` for one such character and `**` for any text.
@@ -14,14 +16,14 @@ struct MetadataTags: Sendable {
     private var exact: [String: Set<String>] = [:]
     private var wildcards: [Wildcard] = []
 
-    init(_ metadata: SchemaMetadata) throws(SchemaError) {
+    init(_ metadata: SchemaMetadata) throws(ParseError) {
         for (path, tags) in metadata.tags.sorted(by: { $0.key < $1.key }) {
             guard let last = path.utf8.lastIndex(where: "*?".utf8.contains) else {
                 exact[path] = tags
                 continue
             }
             let pattern = try TextPattern(Self.pattern(of: path))
-            guard pattern.stepCount > 0 else { throw SchemaError("A path in the metadata's tags is too long.") }
+            guard pattern.stepCount > 0 else { throw ParseError("A path in the metadata's tags is too long.") }
             wildcards.append(Wildcard(suffix: Array(path.utf8[last...].dropFirst()), pattern: pattern, tags: tags))
         }
     }

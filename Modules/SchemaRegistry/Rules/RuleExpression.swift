@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The expression of a rule of type `CEL` or `CEL_FIELD`: `guard ; body`, or the body alone.
 struct RuleExpression: Sendable {
     /// The rule applies only where this is true.
@@ -7,7 +9,7 @@ struct RuleExpression: Sendable {
     let body: CELExpression
 
     /// - Parameter hasGuard: Whether the first semicolon ends a guard. Clients split there even within a string.
-    init(_ rule: Rule, hasGuard: Bool) throws(SchemaError) {
+    init(_ rule: Rule, hasGuard: Bool) throws(ParseError) {
         // The Python client skips a rule without an expression.
         let text = Array((rule.expression ?? "true").unicodeScalars)
         let separator = hasGuard ? text.firstIndex(of: ";") : nil
@@ -17,7 +19,7 @@ struct RuleExpression: Sendable {
             }
             body = try CELExpression(parsing: text, in: (separator.map { $0 + 1 } ?? 0)..<text.count)
         } catch {
-            throw SchemaError(error.message, at: "rule '\(rule.name)'" + (error.path.isEmpty ? "" : ", \(error.path)"))
+            throw ParseError(error.message, at: "rule '\(rule.name)'" + (error.path.isEmpty ? "" : ", \(error.path)"))
         }
     }
 

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 extension RuleSet {
     /// Refuses what Confluent's registry refuses, and CEL that no client could parse.
     ///
     /// - Parameter expressions: Whether to check the syntax of CEL. Rules that are imported from another registry may
     ///   have mistakes.
-    public func check(expressions: Bool = true) throws(SchemaError) {
+    public func check(expressions: Bool = true) throws(ParseError) {
         if let enableAt, !Self.environments.contains(enableAt) {
-            throw SchemaError("'enableAt' must be one of \(Self.environments.joined(separator: ", ")).")
+            throw ParseError("'enableAt' must be one of \(Self.environments.joined(separator: ", ")).")
         }
         var names: Set<String> = []
         for rule in rules {
             try rule.checkName()
-            guard names.insert(rule.name).inserted else { throw SchemaError("Two rules are named '\(rule.name)'.") }
+            guard names.insert(rule.name).inserted else { throw ParseError("Two rules are named '\(rule.name)'.") }
             guard !rule.type.isEmpty else { throw rule.fault("The type is missing.") }
             let hasTwoActions = [rule.onSuccess, rule.onFailure].contains { $0?.contains(",") == true }
             guard !hasTwoActions || rule.mode == .writeRead || rule.mode == .upDown else {
@@ -34,12 +36,12 @@ extension RuleSet {
 extension Rule {
     private static let nameLengthMax = 256
 
-    func fault(_ message: String) -> SchemaError { SchemaError(message, at: "rule '\(name)'") }
+    func fault(_ message: String) -> ParseError { ParseError(message, at: "rule '\(name)'") }
 
-    fileprivate func checkName() throws(SchemaError) {
-        guard let first = name.unicodeScalars.first else { throw SchemaError("A rule has no name.") }
+    fileprivate func checkName() throws(ParseError) {
+        guard let first = name.unicodeScalars.first else { throw ParseError("A rule has no name.") }
         guard name.utf16.count <= Self.nameLengthMax else {
-            throw SchemaError("The name of a rule is longer than \(Self.nameLengthMax) characters.")
+            throw ParseError("The name of a rule is longer than \(Self.nameLengthMax) characters.")
         }
         func isInitial(_ character: Unicode.Scalar) -> Bool { character.properties.isAlphabetic || character == "_" }
         guard isInitial(first),
@@ -47,7 +49,7 @@ extension Rule {
         else { throw fault("A name must begin with a letter or '_' and hold only letters, digits, '_' and '-'.") }
     }
 
-    fileprivate func checkSyntax() throws(SchemaError) {
+    fileprivate func checkSyntax() throws(ParseError) {
         do {
             _ = try RuleExpression(self, hasGuard: true)
         } catch {

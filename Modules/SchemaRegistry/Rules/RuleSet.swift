@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// One condition or transformation of a data contract.
 public struct Rule: Hashable, Sendable {
     public enum Kind: String, CaseIterable, Sendable {
@@ -32,7 +34,7 @@ public struct Rule: Hashable, Sendable {
     public var onFailure: String?
     public var isDisabled: Bool
 
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         name = try fields.text("name") ?? ""
         doc = try fields.text("doc")
@@ -77,7 +79,7 @@ public struct RuleSet: Hashable, Sendable {
 
     public init() {}
 
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         migrationRules = try fields.list("migrationRules", Rule.init)
         domainRules = try fields.list("domainRules", Rule.init)

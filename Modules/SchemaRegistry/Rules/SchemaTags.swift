@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// A record or field of a schema, named as in Confluent's REST API.
 public struct SchemaEntity: Hashable, Sendable {
     public enum Kind: String, CaseIterable, Sendable {
@@ -30,11 +32,11 @@ public struct SchemaTags: Hashable, Sendable {
         self.tags = tags
     }
 
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         guard let named = try fields.value("schemaEntity", JSONFields.init), let path = try named.text("entityPath"),
             let kind: SchemaEntity.Kind = try named.choice("entityType")
-        else { throw SchemaError("Tags need a 'schemaEntity' with an 'entityPath' and an 'entityType'.") }
+        else { throw ParseError("Tags need a 'schemaEntity' with an 'entityPath' and an 'entityType'.") }
         self.init(SchemaEntity(kind, path), try fields.list("tags", JSONFields.text))
     }
 
@@ -67,7 +69,7 @@ extension ParsedSchema {
     /// The canonical text with other tags. A tag that is both added and removed ends up removed.
     ///
     /// - Throws: when the schema's own text does not define one of the entities.
-    public func text(addingTags added: [SchemaTags], removingTags removed: [SchemaTags]) throws(SchemaError) -> String {
+    public func text(addingTags added: [SchemaTags], removingTags removed: [SchemaTags]) throws(ParseError) -> String {
         let additions = Dictionary(grouping: added, by: \.entity).mapValues { $0.flatMap(\.tags) }
         let removals = Dictionary(grouping: removed, by: \.entity).mapValues { $0.flatMap(\.tags) }
         var visited: Set<SchemaEntity> = []
@@ -81,7 +83,7 @@ extension ParsedSchema {
             return (tags + entities.flatMap { additions[$0] ?? [] }).filter { excluded.insert($0).inserted }
         }
         if let missing = (added + removed).first(where: { !visited.contains($0.entity) })?.entity {
-            throw SchemaError("The schema has no \(missing.kind) with the path '\(missing.path.prefix(300))'.")
+            throw ParseError("The schema has no \(missing.kind) with the path '\(missing.path.prefix(300))'.")
         }
         return text
     }

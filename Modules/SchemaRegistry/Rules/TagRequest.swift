@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// A request for a new version that differs from an existing one in its tags, metadata or rules.
 public struct TagRequest: Sendable {
     private let newVersion: Int32?
@@ -11,7 +13,7 @@ public struct TagRequest: Sendable {
     private let rulesToRemove: Set<String>
 
     /// Reads the body of a request of the REST API.
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         let number: Int32? = try fields.integer("newVersion")
         newVersion = number.flatMap { $0 > 0 ? $0 : nil }
@@ -48,7 +50,7 @@ public struct TagRequest: Sendable {
     private func rules(under subject: SubjectName, in image: RegistryImage) throws(RegistryRefusal) -> RuleSet? {
         guard rulesToMerge != nil || !rulesToRemove.isEmpty else { return ruleSet }
         guard ruleSet == nil else {
-            throw .invalidRuleSet(SchemaError("'ruleSet' cannot be combined with 'rulesToMerge' or 'rulesToRemove'."))
+            throw .invalidRuleSet(ParseError("'ruleSet' cannot be combined with 'rulesToMerge' or 'rulesToRemove'."))
         }
         let previous = image.version(VersionKey(subject, newVersion.map { $0 - 1 } ?? SchemaVersion.latest))
         var rules = (previous?.definition.ruleSet ?? RuleSet()).merging(rulesToMerge ?? RuleSet())

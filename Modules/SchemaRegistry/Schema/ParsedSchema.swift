@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// A valid schema of any format.
 public enum ParsedSchema: Sendable {
     case avro(AvroSchema)
@@ -8,7 +10,7 @@ public enum ParsedSchema: Sendable {
 
     public init(
         _ format: SchemaFormat, _ source: SchemaSource, limits: SchemaLimits = SchemaLimits()
-    ) throws(SchemaError) {
+    ) throws(ParseError) {
         self =
             switch format {
             case .avro: .avro(try AvroSchema(source, limits: limits))

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// The languages in which schemas are written, by the registry's names.
 public enum SchemaFormat: String, CaseIterable, Sendable {
     case avro = "AVRO"
@@ -43,7 +45,7 @@ public struct SchemaSource: Hashable, Sendable {
 /// Reading takes time linear in the text; comparing two schemas is bounded by the product of their sizes.
 public protocol Schema: Sendable {
     /// - Throws: If the text is not a valid schema or exceeds `limits`.
-    init(_ source: SchemaSource, limits: SchemaLimits) throws(SchemaError)
+    init(_ source: SchemaSource, limits: SchemaLimits) throws(ParseError)
 
     /// A text that is equal for all schemas that the registry treats as the same.
     var canonicalText: String { get }
@@ -68,32 +70,6 @@ public struct Incompatibility: Hashable, Sendable {
         self.kind = kind
         self.path = path
         self.message = message
-    }
-}
-
-/// Why a text is not a valid schema.
-public struct SchemaError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// Where, for example `/fields/3/type` or `line 4`; empty for the whole.
-    public var path: String
-    /// What is wrong there, and a remedy where one is known.
-    public var message: String
-
-    public init(_ message: String, at path: String = "") {
-        self.message = message
-        self.path = path
-    }
-
-    public var description: String { path.isEmpty ? message : "\(path): \(message)" }
-
-    /// Evaluates `part`, and prefixes the path of any error with `step`.
-    static func within<Result>(
-        _ step: @autoclosure () -> String, _ part: @autoclosure () throws(SchemaError) -> Result
-    ) throws(SchemaError) -> Result {
-        do {
-            return try part()
-        } catch {
-            throw SchemaError(error.message, at: "/\(step())\(error.path)")
-        }
     }
 }
 

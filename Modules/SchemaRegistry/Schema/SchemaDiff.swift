@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The difference of two texts, line by line.
 ///
 /// It is a shortest one (Myers, "An O(ND) Difference Algorithm and Its Variations") unless finding that takes too many

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 // What a tool can learn from a schema's text before it has the texts that the schema refers to.
 

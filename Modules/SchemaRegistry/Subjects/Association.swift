@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 /// Says which subject the keys or the values of a topic have. Serializers with the associated name strategy ask for it.
 public struct Association: Hashable, Sendable {
@@ -24,23 +25,23 @@ public struct Association: Hashable, Sendable {
     /// - Parameters:
     ///   - resource: The members about the topic.
     ///   - link: Those about the subject. A record of `_schemas` has both in one object.
-    public init(resource: JSONValue, link: JSONValue, in context: ContextName = .default) throws(SchemaError) {
+    public init(resource: JSONValue, link: JSONValue, in context: ContextName = .default) throws(ParseError) {
         let (resource, link) = (try JSONFields(resource), try JSONFields(link))
         topic = try resource.text("resourceName") ?? ""
         namespace = try resource.text("resourceNamespace") ?? ""
         resourceID = try resource.text("resourceId") ?? ""
         guard let part = RecordPart(rawValue: try link.text("associationType") ?? "value") else {
-            throw SchemaError("The associationType must be 'key' or 'value'.")
+            throw ParseError("The associationType must be 'key' or 'value'.")
         }
         self.part = part
         subject = SubjectName(try link.text("subject") ?? ":.\(namespace):\(topic)-\(part.rawValue)", in: context)
         lifecycle = try link.choice("lifecycle") ?? (link["schema"] == nil ? .weak : .strong)
         isFrozen = try link.boolean("frozen") ?? false
         guard !topic.isEmpty, !namespace.isEmpty else {
-            throw SchemaError("An association needs a resourceName and a resourceNamespace.")
+            throw ParseError("An association needs a resourceName and a resourceNamespace.")
         }
         guard try resource.text("resourceType") ?? "topic" == "topic" else {
-            throw SchemaError("The resourceType must be 'topic'.")
+            throw ParseError("The resourceType must be 'topic'.")
         }
     }
 

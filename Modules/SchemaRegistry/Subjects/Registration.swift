@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 /// A schema that a client wants to register, look up or check.
 public struct Registration: Sendable {
@@ -28,7 +29,7 @@ public struct Registration: Sendable {
     var hasText: Bool { !definition.text.allSatisfy(\.isWhitespace) }
 
     /// Reads the body of a request of the REST API.
-    public init(_ json: JSONValue, under subject: SubjectName) throws(SchemaError) {
+    public init(_ json: JSONValue, under subject: SubjectName) throws(ParseError) {
         let fields = try JSONFields(json)
         self.init(try SchemaDefinition(json), under: subject)
         (hasMetadata, hasRuleSet) = (fields["metadata"] != nil, fields["ruleSet"] != nil)

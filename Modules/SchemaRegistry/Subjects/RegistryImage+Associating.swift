@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension RegistryImage {
     /// Makes associations, each after it has registered the schema that may come with it.
@@ -35,7 +36,7 @@ extension RegistryImage {
     }
 
     private func records(making new: Association, mayExist: Bool) throws(RegistryRefusal) -> [RegistryRecord] {
-        guard !new.resourceID.isEmpty else { throw .invalidAssociation(SchemaError("The resourceId is missing.")) }
+        guard !new.resourceID.isEmpty else { throw .invalidAssociation(ParseError("The resourceId is missing.")) }
         try requireWritable(new.subject)
         let old = associations(ofTopic: new.topic).first { $0.resourceID == new.resourceID && $0.part == new.part }
         guard old != new else { return [] }

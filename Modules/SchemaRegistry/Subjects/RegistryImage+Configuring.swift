@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 extension RegistryImage {
     /// What the REST API shows as set for a subject or a context. The widest scopes always have a config.

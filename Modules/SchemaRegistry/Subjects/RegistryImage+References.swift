@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 extension RegistryImage {
     /// Reads a stored version with all that it refers to.
-    public func parse(_ version: SchemaVersion) throws(SchemaError) -> ParsedSchema {
+    public func parse(_ version: SchemaVersion) throws(ParseError) -> ParsedSchema {
         try ParsedSchema(version.definition.format, source(of: version.definition, in: version.subject.context))
     }
 
@@ -13,18 +14,18 @@ extension RegistryImage {
     /// - Parameter isNew: A new schema may not refer to a soft-deleted version, and is held to all rules of its format.
     public func source(
         of definition: SchemaDefinition, in context: ContextName, isNew: Bool = false
-    ) throws(SchemaError) -> SchemaSource {
+    ) throws(ParseError) -> SchemaSource {
         let countMax = SchemaLimits().referenceCountMax
         var source = SchemaSource(definition.text, isNew: isNew)
         var pending = definition.references.map { ($0.name, $0.key(in: context), true) }[...]
         while let (name, key, isDirect) = pending.popFirst() {
             guard let version = version(key, includingDeleted: !(isNew && isDirect)) else {
-                throw SchemaError("No schema reference found for subject \"\(key.subject)\" and version \(key.number)")
+                throw ParseError("No schema reference found for subject \"\(key.subject)\" and version \(key.number)")
             }
             // The nearest reference of a name wins.
             guard source.references[name] == nil else { continue }
             guard source.references.count < countMax else {
-                throw SchemaError("The schema refers to more than \(countMax) others.")
+                throw ParseError("The schema refers to more than \(countMax) others.")
             }
             source.references[name] = version.definition.text
             pending += zip(version.definition.references, version.referencedKeys).map { ($0.name, $1, false) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 extension RegistryImage {
     /// A registration whose schema is valid, in the form in which it would be stored.
@@ -92,7 +93,7 @@ extension RegistryImage {
         for (index, reference) in definition.references.enumerated() {
             definition.references[index].version = version(reference.key(in: context))?.number ?? reference.version
         }
-        do throws(SchemaError) {
+        do throws(ParseError) {
             var source = try source(of: definition, in: context, isNew: isNew)
             source.isNew = isNew && config.validatesNewSchemas != false
             let schema = try ParsedSchema(definition.format, source)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// One record of the topic `_schemas`, in the format of Confluent's registry.
 ///
@@ -20,7 +21,7 @@ public enum RegistryRecord: Sendable {
     /// The highest id that a context has given. Compaction may remove the last version that had it.
     case lastID(ContextName, SchemaID)
 
-    public static let topic = "_schemas"
+    public static let topic = InternalTopic.schemas.name
     /// Confluent's registry passes over `NOOP` records, so `lastID` travels as one, under this subject.
     private static let lastIDSubject = "__last_id"
 
@@ -28,10 +29,10 @@ public enum RegistryRecord: Sendable {
     /// - Returns: nil for a record that says nothing to this registry.
     public static func read(
         key: some Collection<UInt8>, value: (some Collection<UInt8>)?, writtenAt timestamp: Timestamp
-    ) throws(SchemaError) -> RegistryRecord? {
+    ) throws(ParseError) -> RegistryRecord? {
         let keyJSON = try JSONValue(parsing: key)
         let key = try JSONFields(keyJSON)
-        let json = try value.map { value throws(SchemaError) in try JSONValue(parsing: value) }
+        let json = try value.map { value throws(ParseError) in try JSONValue(parsing: value) }
         let fields = try json.map(JSONFields.init)
         let subject = SubjectName(try key.text("subject") ?? "")
         switch try key.text("keytype") {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+public import Text
 
 /// A lawful no of the registry, with the error code and the sentence of Confluent's REST API.
 ///
@@ -125,7 +126,7 @@ extension RegistryRefusal {
 
     public static func tooLarge(_ reason: String) -> Self { Self(code: 42209, "The schema is too large: \(reason)") }
 
-    public static func invalidRuleSet(_ reason: SchemaError) -> Self {
+    public static func invalidRuleSet(_ reason: ParseError) -> Self {
         Self(code: 42210, "Invalid rule set: \(reason)")
     }
 
@@ -133,7 +134,7 @@ extension RegistryRefusal {
         Self(code: 42211, "The specified context '\(context)' is not empty.")
     }
 
-    public static func invalidAssociation(_ reason: SchemaError) -> Self {
+    public static func invalidAssociation(_ reason: ParseError) -> Self {
         Self(code: 42212, "Invalid association: \(reason)")
     }
 

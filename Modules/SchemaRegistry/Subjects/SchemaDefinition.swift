@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Crypto
+internal import Cryptography
+public import Text
 
 /// All that makes a schema the one it is. Equal definitions in one context share an id.
 public struct SchemaDefinition: Sendable {
@@ -22,7 +23,7 @@ public struct SchemaDefinition: Sendable {
     }
 
     /// Reads the members that the REST API and the records of `_schemas` have in common.
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         format = try fields.choice("schemaType") ?? .avro
         text = try fields.text("schema") ?? ""
@@ -50,7 +51,7 @@ public struct SchemaDefinition: Sendable {
             bytes += [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: reference.version >> $0) }
         }
         for part in metadata.digestedTexts + ruleSet.digestedTexts { bytes += part.utf8 }
-        guard let guid = SchemaGUID(bytes: Array(Insecure.MD5.hash(data: bytes))) else {
+        guard let guid = SchemaGUID(bytes: HashFunction.md5.hash(bytes)) else {
             preconditionFailure("an MD5 has 16 bytes")
         }
         return guid
@@ -67,11 +68,11 @@ extension SchemaDefinition: Equatable {
 }
 
 extension SchemaReference {
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         guard let name = try fields.text("name"), let subject = try fields.text("subject"),
             let version: Int32 = try fields.integer("version")
-        else { throw SchemaError("A reference needs a name, a subject and a version.") }
+        else { throw ParseError("A reference needs a name, a subject and a version.") }
         self.init(name: name, subject: subject, version: version)
     }
 

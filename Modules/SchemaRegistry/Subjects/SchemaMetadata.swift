@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// What a data contract says about a schema beside its text.
 public struct SchemaMetadata: Hashable, Sendable {
     /// The property in which Confluent's registry repeats the number of the version.
@@ -13,9 +15,9 @@ public struct SchemaMetadata: Hashable, Sendable {
 
     public init() {}
 
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
-        tags = try fields.dictionary("tags") { tags throws(SchemaError) in
+        tags = try fields.dictionary("tags") { tags throws(ParseError) in
             Set(try JSONFields.elements(of: tags).map(JSONFields.text))
         }
         properties = try fields.texts("properties")

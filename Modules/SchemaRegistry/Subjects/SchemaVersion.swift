@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+public import Text
 
 /// Names one version of a subject.
 public struct VersionKey: Hashable, Comparable, Sendable {
@@ -47,12 +48,12 @@ public final class SchemaVersion: Sendable {
     }
 
     /// Reads the value of a `SCHEMA` record, or what the REST API answers for a version.
-    public convenience init(_ json: JSONValue, writtenAt timestamp: Timestamp = .none) throws(SchemaError) {
+    public convenience init(_ json: JSONValue, writtenAt timestamp: Timestamp = .none) throws(ParseError) {
         let fields = try JSONFields(json)
         guard let subject = try fields.text("subject"), let number: Int32 = try fields.integer("version"),
             let id: Int32 = try fields.integer("id")
-        else { throw SchemaError("A version needs a subject, a version and an id.") }
-        guard number > 0, id >= 0 else { throw SchemaError("Versions count from 1, and an id is not negative.") }
+        else { throw ParseError("A version needs a subject, a version and an id.") }
+        guard number > 0, id >= 0 else { throw ParseError("Versions count from 1, and an id is not negative.") }
         self.init(
             VersionKey(SubjectName(subject), number), id: SchemaID(id), try SchemaDefinition(json),
             isDeleted: try fields.boolean("deleted") ?? false,

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Text
+
 /// What a subject, a context or the whole registry demands of new schemas. Each nil is left to the next wider scope.
 public struct SubjectConfig: Hashable, Sendable {
     /// Another subject that requests for this one are about.
@@ -24,7 +26,7 @@ public struct SubjectConfig: Hashable, Sendable {
 
     public init(level: CompatibilityLevel? = nil) { self.level = level }
 
-    public init(_ json: JSONValue) throws(SchemaError) {
+    public init(_ json: JSONValue) throws(ParseError) {
         let fields = try JSONFields(json)
         alias = try fields.text("alias")
         normalizes = try fields.boolean("normalize")
@@ -53,9 +55,9 @@ public struct SubjectConfig: Hashable, Sendable {
     }
 
     /// With the members of `changes` in the place of its own; a null clears one.
-    public func updated(by changes: JSONValue) throws(SchemaError) -> SubjectConfig {
+    public func updated(by changes: JSONValue) throws(ParseError) -> SubjectConfig {
         guard case .object(let own) = json, case .object(let changed) = changes else {
-            throw SchemaError("Expected an object.")
+            throw ParseError("Expected an object.")
         }
         return try SubjectConfig(.object(changed + own.filter { changes[$0.name] == nil }))
     }

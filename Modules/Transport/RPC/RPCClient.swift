@@ -253,12 +253,12 @@ final class RPCClientLink: RPCLinkOwner, Equatable, @unchecked Sendable {
     private func logIn(_ login: RPCLogin) {
         let deadline = link.loop.now.advanced(byMilliseconds: link.connection.limits.handshakeMilliseconds)
         let call = RPCClientCall(
-            loop: link.loop, method: Admin.authenticate.descriptor, request: Payload(login.request), deadline: deadline
+            loop: link.loop, method: Authentication.method.descriptor, request: Payload(login.request), deadline: deadline
         ) { [weak self] event in
             guard let self, case .ended(let result) = event else { return }
             var login = login
             do throws(RPCError) {
-                let response: Admin.AuthenticateResponse = try result.get().decodedResponse()
+                let response: Authentication.AuthenticateResponse = try result.get().decodedResponse()
                 if try login.receive(response) { client?.linkDidOpen(self) } else { logIn(login) }
             } catch {
                 giveUp(error)

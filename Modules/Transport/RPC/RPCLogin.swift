@@ -12,10 +12,10 @@ public enum SaslNonce {
     }
 }
 
-/// The client's side of `Admin.authenticate`.
+/// The client's side of `Authentication.method`.
 struct RPCLogin {
     /// The next request to send.
-    private(set) var request: Admin.AuthenticateRequest
+    private(set) var request: Authentication.AuthenticateRequest
     private var scram: ScramClient?
 
     init(user: String, password: String, _ mechanism: SaslMechanism) {
@@ -33,7 +33,7 @@ struct RPCLogin {
     /// Processes the node's response.
     ///
     /// - Returns: Whether the login is complete. If not, the caller must send `request`.
-    mutating func receive(_ response: Admin.AuthenticateResponse) throws(RPCError) -> Bool {
+    mutating func receive(_ response: Authentication.AuthenticateResponse) throws(RPCError) -> Bool {
         do throws(ScramClient.Fault) {
             guard response.isComplete else {
                 guard let proof = try scram?.answer(response.message.array) else { throw .malformed }

@@ -39,7 +39,7 @@ public final class RPCServer: Sendable {
     ///   - connectionLimits: The default is `ConnectionLimits.rpc`.
     public static func bind(
         host: String, port: Int, group: ShardLoopGroup, hello: Hello, roles: [NodeRole] = [], service: RPCService,
-        catalogue: [MethodDescriptor] = Admin.methods, security: RPCServerSecurity = RPCServerSecurity(),
+        catalogue: [MethodDescriptor] = [], security: RPCServerSecurity = RPCServerSecurity(),
         limits: RPCLimits = RPCLimits(), connectionLimits: ConnectionLimits? = nil
     ) async throws(ListenerFault) -> RPCServer {
         let reserved = try ReservedPort(NetworkAddress(host: host, port: port))

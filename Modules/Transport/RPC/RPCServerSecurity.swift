@@ -41,7 +41,7 @@ public struct RPCServerSecurity: Sendable {
 
     /// The error for a caller that may not use `method`; nil if this port allows the call.
     func refusal(of method: MethodDescriptor, to client: ClientIdentity) -> RPCError? {
-        guard isRequired, client.node == nil, method.id != Admin.authenticate.id else { return nil }
+        guard isRequired, client.node == nil, method.id != Authentication.method.id else { return nil }
         if method.isForNodes {
             return RPCError(
                 .unauthorized, "\(method.name) is for nodes of the cluster, which prove themselves by a certificate")

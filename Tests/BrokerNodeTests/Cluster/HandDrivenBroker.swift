@@ -3,6 +3,7 @@
 import BrokerNode
 import ControllerNode
 import Metadata
+import NodeRuntime
 import Primitives
 import Settings
 import Simulation

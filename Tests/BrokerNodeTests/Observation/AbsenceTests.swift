@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
+import ClusterControl
 import Metadata
 import Primitives
 import Testing

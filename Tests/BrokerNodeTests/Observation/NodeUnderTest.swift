@@ -3,6 +3,7 @@
 import BrokerNode
 import ControllerNode
 import Foundation
+import NodeRuntime
 import Settings
 import Transport
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterControl
 import Consensus
 import ControllerNode
 import Metadata
+import NodeRuntime
 import Primitives
 import Simulation
 import StorageEngine

@@ -3,6 +3,7 @@
 import Harness
 import Primitives
 import SchemaRegistry
+import Text
 
 // Feeds arbitrary bytes to what reads schemas and their values. The first byte chooses what the rest is:
 //

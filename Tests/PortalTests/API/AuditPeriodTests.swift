@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Governance
 import Portal
 import Primitives
+import Tenancy
 import Testing
 
 @Suite struct AuditPeriodTests {

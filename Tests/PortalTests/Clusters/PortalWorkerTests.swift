@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
-import Crypto
+import AdminProtocol
+import Cryptography
 import Foundation
-import Governance
 import Logging
 import MyelinClient
 import Portal
 import Primitives
 import Synchronization
 import Tables
+import Tenancy
 import TestNode
 import Testing
 import Transport
@@ -157,8 +158,8 @@ struct PortalWorkerTests {
         #expect(requests.count == (isAllowed ? 1 : 0))
         for request in requests {
             let signed = "\(request.headers["webhook-id"] ?? "").\(request.headers["webhook-timestamp"] ?? "").".utf8
-            let code = HMAC<SHA256>.authenticationCode(
-                for: Data(signed) + request.body, using: SymmetricKey(data: Data("secret of this test".utf8)))
+            let code = HashFunction.sha256.authenticationCode(
+                of: Array(signed) + request.body, key: Array("secret of this test".utf8))
             #expect(request.headers["webhook-signature"] == "v1," + Data(code).base64EncodedString())
             #expect(String(decoding: request.body, as: UTF8.self).contains(#""type":"request.opened""#))
         }

@@ -3,6 +3,7 @@
 import Foundation
 import SchemaRegistry
 import Testing
+import Text
 
 /// Generated schemas and values, each with what Apache's library and fastavro say of it: see `Tests/Torture/schemas/avro_answers.py`.
 private struct Answer: Decodable {
@@ -31,8 +32,8 @@ func avroOracle() throws {
             let bytes = try old.encode(JSONValue(parsing: value.text))
             #expect(bytes.map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined() == value.bytes)
             #expect(try stored.encode(old.decode(bytes)) == bytes)
-            #expect(throws: SchemaError.self) { try old.decode(bytes + [0]) }
-            if !bytes.isEmpty { #expect(throws: SchemaError.self) { try old.decode(bytes.dropLast()) } }
+            #expect(throws: ParseError.self) { try old.decode(bytes + [0]) }
+            if !bytes.isEmpty { #expect(throws: ParseError.self) { try old.decode(bytes.dropLast()) } }
         }
     }
 }

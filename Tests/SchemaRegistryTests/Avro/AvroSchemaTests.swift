@@ -2,6 +2,7 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Avro schemas")
 struct AvroSchemaTests {
@@ -85,8 +86,8 @@ struct AvroSchemaTests {
         let schema = try read(text, references)
         #expect(schema.canonicalText == text)
         #expect(try schema.decode([4]) == JSONValue(parsing: #"{"line":{"price":{"cents":2}}}"#))
-        #expect(throws: SchemaError.self) { try read(text) }
-        #expect(throws: SchemaError.self) { try read(text, ["a": #"["b"]"#, "b": #"["a"]"#]) }
+        #expect(throws: ParseError.self) { try read(text) }
+        #expect(throws: ParseError.self) { try read(text, ["a": #"["b"]"#, "b": #"["a"]"#]) }
     }
 
     @Test("references may form a long chain, whose defaults are taken as they are")
@@ -105,7 +106,7 @@ struct AvroSchemaTests {
     func redefinition() throws {
         let references = ["F": #"{"type":"fixed","name":"F","size":1}"#]
         #expect(try read(#"[{"name":"F","type":"fixed","size":1}]"#, references).canonicalText == #"["F"]"#)
-        #expect(throws: SchemaError.self) { try read(#"[{"name":"F","type":"fixed","size":2}]"#, references) }
+        #expect(throws: ParseError.self) { try read(#"[{"name":"F","type":"fixed","size":2}]"#, references) }
     }
 
     @Test(
@@ -127,7 +128,7 @@ struct AvroSchemaTests {
             ),
         ])
     func refusals(text: String, path: String) {
-        let error = #expect(throws: SchemaError.self) { try read(text) }
+        let error = #expect(throws: ParseError.self) { try read(text) }
         #expect(error?.path == path, "\(error as Any)")
     }
 
@@ -157,14 +158,14 @@ struct AvroSchemaTests {
                 + String(repeating: "}", count: depth)
         }
         _ = try read(nested(63))
-        #expect(throws: SchemaError.self) { try read(nested(64)) }
-        #expect(throws: SchemaError.self) { try read(nested(100_000)) }
+        #expect(throws: ParseError.self) { try read(nested(64)) }
+        #expect(throws: ParseError.self) { try read(nested(100_000)) }
         var limits = SchemaLimits()
         limits.byteCountMax = 20
         limits.referenceCountMax = 1
         _ = try AvroSchema(SchemaSource(#""int""#, references: ["a": #""int""#]), limits: limits)
         for references in [["a": #""int""#, "b": #""int""#], ["a": #"["int","string"]"#]] {
-            #expect(throws: SchemaError.self) {
+            #expect(throws: ParseError.self) {
                 try AvroSchema(SchemaSource(#""int""#, references: references), limits: limits)
             }
         }

@@ -3,6 +3,7 @@
 import Primitives
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Avro values")
 struct AvroValueTests {
@@ -31,8 +32,8 @@ struct AvroValueTests {
         #expect(try schema.decode(bytes) == value)
         #expect(try schema.encode(value) == bytes)
         try schema.validate(SharedBytes(bytes))
-        for count in bytes.indices { #expect(throws: SchemaError.self) { try schema.decode(bytes.prefix(count)) } }
-        #expect(throws: SchemaError.self) { try schema.decode(bytes + [0]) }
+        for count in bytes.indices { #expect(throws: ParseError.self) { try schema.decode(bytes.prefix(count)) } }
+        #expect(throws: ParseError.self) { try schema.decode(bytes + [0]) }
     }
 
     @Test(
@@ -50,7 +51,7 @@ struct AvroValueTests {
         ] as [(String, [UInt8], String)])
     func damage(schema: String, bytes: [UInt8], path: String) throws {
         let schema = try AvroSchema(SchemaSource(schema))
-        let error = try #require(throws: SchemaError.self) { try schema.decode(bytes) }
+        let error = try #require(throws: ParseError.self) { try schema.decode(bytes) }
         #expect(error.path == path)
         #expect(throws: error) { try schema.validate(SharedBytes(bytes)) }
     }
@@ -58,7 +59,7 @@ struct AvroValueTests {
     @Test("a schema of bytes alone takes all bytes, since Java's serializer writes them without a length")
     func bytesAlone() throws {
         try AvroSchema(SchemaSource(#""bytes""#)).validate([0xff, 0xff])
-        #expect(throws: SchemaError.self) { try AvroSchema(SchemaSource(#""string""#)).validate([0xff, 0xff]) }
+        #expect(throws: ParseError.self) { try AvroSchema(SchemaSource(#""string""#)).validate([0xff, 0xff]) }
     }
 
     @Test("a list that refers to itself has a limit")
@@ -68,7 +69,7 @@ struct AvroValueTests {
         let lists = [255, 256].map { Array(repeating: 2, count: $0) + [0] as [UInt8] }
         #expect(try schema.encode(schema.decode(lists[0])) == lists[0])
         try schema.validate(SharedBytes(lists[0]))
-        #expect(throws: SchemaError.self) { try schema.validate(SharedBytes(lists[1])) }
+        #expect(throws: ParseError.self) { try schema.validate(SharedBytes(lists[1])) }
     }
 
     @Test(
@@ -84,7 +85,7 @@ struct AvroValueTests {
         ])
     func refusals(schema: String, text: String, path: String) throws {
         let schema = try AvroSchema(SchemaSource(schema))
-        let error = #expect(throws: SchemaError.self) { try schema.encode(try JSONValue(parsing: text)) }
+        let error = #expect(throws: ParseError.self) { try schema.encode(try JSONValue(parsing: text)) }
         #expect(error?.path == path)
     }
 

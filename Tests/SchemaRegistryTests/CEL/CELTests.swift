@@ -3,6 +3,7 @@
 import Foundation
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("CEL")
 struct CELTests {
@@ -98,10 +99,10 @@ struct CELTests {
     func bounds() throws {
         for (part, end) in [("(", ""), ("[", ""), ("!", "true"), ("1+", "1"), ("a.", "a"), ("a?b:", "c"), (" ", "1")] {
             let expression = String(repeating: part, count: part == " " ? 100_000 : 2_000) + end
-            #expect(throws: SchemaError.self) { try sample.violations(.condition(expression)) }
+            #expect(throws: ParseError.self) { try sample.violations(.condition(expression)) }
         }
         let nested = "[1]" + String(repeating: ".map(x, [[[[[[[[x]]]]]]]])", count: 100)
-        #expect(throws: SchemaError.self) { try sample.violations(.condition(nested)) }
+        #expect(throws: ParseError.self) { try sample.violations(.condition(nested)) }
         #expect(try sample.outcome(of: String(repeating: "false || ", count: 2_000) + "true") == .holds)
     }
 

@@ -3,6 +3,7 @@
 import Primitives
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("JSON Schema compatibility")
 struct JSONSchemaCompatibilityTests {

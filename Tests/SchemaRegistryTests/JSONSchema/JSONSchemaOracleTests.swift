@@ -3,6 +3,7 @@
 import Foundation
 import SchemaRegistry
 import Testing
+import Text
 
 /// A generated schema, with what another library says of values: see `Tests/Torture/schemas/json_answers.py`.
 private struct Answer: Decodable {

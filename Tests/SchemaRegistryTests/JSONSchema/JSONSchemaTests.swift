@@ -2,6 +2,7 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("JSON Schemas")
 struct JSONSchemaTests {
@@ -26,7 +27,7 @@ struct JSONSchemaTests {
             (##"{"$ref":"#"}"##, ""), (#""string""#, ""), ("5", ""),
         ])
     func refused(text: String, path: String) throws {
-        let error = try #require(throws: SchemaError.self) { try read(text) }
+        let error = try #require(throws: ParseError.self) { try read(text) }
         #expect(error.path == path)
     }
 
@@ -55,7 +56,7 @@ struct JSONSchemaTests {
 
     @Test("what a reference lacks is told with the reference's name")
     func brokenReference() throws {
-        let error = try #require(throws: SchemaError.self) {
+        let error = try #require(throws: ParseError.self) {
             try read(#"{"$ref":"a.json"}"#, ["a.json": #"{"properties":{"b":{"type":"text"}}}"#])
         }
         #expect(error.path == "/a.json/properties/b")
@@ -65,10 +66,10 @@ struct JSONSchemaTests {
     func limits() throws {
         var limits = SchemaLimits()
         limits.byteCountMax = 20
-        #expect(throws: SchemaError.self) {
+        #expect(throws: ParseError.self) {
             try JSONSchema(SchemaSource(#"{"$ref":"a"}"#, references: ["a": #"{"not":{}}"#]), limits: limits)
         }
         let deep = String(repeating: #"{"not":"#, count: 200) + "{}" + String(repeating: "}", count: 200)
-        #expect(throws: SchemaError.self) { try read(deep) }
+        #expect(throws: ParseError.self) { try read(deep) }
     }
 }

@@ -2,10 +2,11 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Values by JSON Schema")
 struct JSONSchemaValidationTests {
-    private func errors(_ schema: String, _ value: String) throws -> [SchemaError] {
+    private func errors(_ schema: String, _ value: String) throws -> [ParseError] {
         try JSONSchema(SchemaSource(schema)).validate(JSONValue(parsing: value))
     }
 

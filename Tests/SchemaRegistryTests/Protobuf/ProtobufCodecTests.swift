@@ -3,6 +3,7 @@
 import Primitives
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Protobuf values")
 struct ProtobufCodecTests {
@@ -101,8 +102,8 @@ struct ProtobufCodecTests {
         let schema = try ProtobufSchema(
             SchemaSource("syntax = \"proto3\"; message A {} message B { message C {} message D { int32 d = 1; } }"))
         #expect(try schema.decode([8, 1], message: [1, 1]).text == #"{"d":1}"#)
-        #expect(throws: SchemaError("The schema has no message at [1, 2].")) { try schema.decode([], message: [1, 2]) }
-        #expect(throws: SchemaError.self) { try schema.decode([], message: [-1]) }
+        #expect(throws: ParseError("The schema has no message at [1, 2].")) { try schema.decode([], message: [1, 2]) }
+        #expect(throws: ParseError.self) { try schema.decode([], message: [-1]) }
     }
 
     @Test(
@@ -113,7 +114,7 @@ struct ProtobufCodecTests {
         let found = try ProtobufSchema.messageIndexes(in: bytes)
         #expect(found.indexes == indexes)
         #expect(found.byteCount == byteCount)
-        #expect(throws: SchemaError.self) { try ProtobufSchema.messageIndexes(in: bytes.prefix(byteCount - 1)) }
+        #expect(throws: ParseError.self) { try ProtobufSchema.messageIndexes(in: bytes.prefix(byteCount - 1)) }
     }
 
     @Test("what confluent-kafka 2.16 for Python registers and writes is read")
@@ -142,7 +143,7 @@ struct ProtobufCodecTests {
         let schema = try ProtobufSchema(
             SchemaSource("message A { optional B b = 1; } message B { required int32 x = 1; required int32 y = 2; }"))
         try schema.check([0x0a, 2, 0x08, 1, 0x0a, 2, 0x10, 2])
-        #expect(throws: SchemaError("The required field is missing.", at: "b.y")) {
+        #expect(throws: ParseError("The required field is missing.", at: "b.y")) {
             try schema.check([0x0a, 2, 0x08, 1])
         }
     }
@@ -170,7 +171,7 @@ struct ProtobufCodecTests {
 
     @Test("messages nested without end are refused, even where each is bytes to the one around it")
     func depth() throws {
-        #expect(throws: SchemaError.self) { try schema.check([UInt8](repeating: 0x6b, count: 100_000)) }
+        #expect(throws: ParseError.self) { try schema.check([UInt8](repeating: 0x6b, count: 100_000)) }
         let any = try ProtobufSchema(SchemaSource("import public \"google/protobuf/any.proto\";"))
         var bytes: [UInt8] = []
         for _ in 0..<1_000 {
@@ -183,7 +184,7 @@ struct ProtobufCodecTests {
             }
             bytes = writer.bytes
         }
-        #expect(throws: SchemaError.self) { try any.decode(bytes) }
+        #expect(throws: ParseError.self) { try any.decode(bytes) }
     }
 
     @Test(

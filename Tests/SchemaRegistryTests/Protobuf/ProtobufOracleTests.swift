@@ -3,6 +3,7 @@
 import Foundation
 import SchemaRegistry
 import Testing
+import Text
 
 /// A generated file with the verdict of protobuf's own compiler: see `Tests/Torture/schemas/protobuf_answers.py`.
 private struct Answer: Decodable {
@@ -23,7 +24,7 @@ func protobufOracle() throws {
     for line in try String(contentsOfFile: try #require(file), encoding: .utf8).split(separator: "\n") {
         let answer = try JSONDecoder().decode(Answer.self, from: Data(line.utf8))
         guard let values = answer.values else {
-            #expect(throws: SchemaError.self, "\(answer.schema)") { try ProtobufSchema(SchemaSource(answer.schema)) }
+            #expect(throws: ParseError.self, "\(answer.schema)") { try ProtobufSchema(SchemaSource(answer.schema)) }
             continue
         }
         let schema = try ProtobufSchema(SchemaSource(answer.schema))

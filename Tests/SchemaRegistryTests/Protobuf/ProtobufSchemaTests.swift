@@ -2,6 +2,7 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Protobuf schemas")
 struct ProtobufSchemaTests {
@@ -153,7 +154,7 @@ struct ProtobufSchemaTests {
 
     @Test("hostile texts end at once", arguments: ["message A{", "option a={b:", "/*", "message A{oneof b{", "'"])
     func hostileText(part: String) {
-        #expect(throws: SchemaError.self) { try schema(String(repeating: part, count: 50_000)) }
+        #expect(throws: ParseError.self) { try schema(String(repeating: part, count: 50_000)) }
     }
 }
 

@@ -3,6 +3,7 @@
 import Primitives
 import SchemaRegistry
 import Testing
+import Text
 
 private let avro = SchemaDefinition(
     .avro, #"{"type":"record","name":"Order","namespace":"shop","fields":[{"name":"count","type":"int"}]}"#)

@@ -2,6 +2,7 @@
 
 import Primitives
 import SchemaRegistry
+import Text
 
 extension Rule {
     /// A CEL condition for writes, unless `members` says otherwise.

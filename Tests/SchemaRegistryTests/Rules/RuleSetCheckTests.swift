@@ -2,6 +2,7 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Checking a rule set")
 struct RuleSetCheckTests {

@@ -2,6 +2,7 @@
 
 import SchemaRegistry
 import Testing
+import Text
 
 @Suite("Tags of a schema")
 struct SchemaTagsTests {
@@ -37,7 +38,7 @@ struct SchemaTagsTests {
         #expect(tagged.taggedEntities(withAnyOf: ["*"]) == tags)
         #expect(tagged.taggedEntities(withAnyOf: ["C", "D"]) == [tags[1]])
         #expect(try tagged.text(addingTags: [], removingTags: tags) == plain.canonicalText)
-        #expect(throws: SchemaError("The schema has no field with the path '\(record)'.")) {
+        #expect(throws: ParseError("The schema has no field with the path '\(record)'.")) {
             try plain.text(addingTags: [SchemaTags(SchemaEntity(.field, record), ["A"])], removingTags: [])
         }
     }

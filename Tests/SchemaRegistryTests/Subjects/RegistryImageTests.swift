@@ -3,6 +3,7 @@
 import Primitives
 import SchemaRegistry
 import Testing
+import Text
 
 /// A registry on a log in memory, which takes every record through its stored form.
 private struct Registry {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
+import ClusterControl
 import Consensus
 import ControllerNode
 import Metadata
+import NodeRuntime
 import Primitives
 import RecordBatch
 import Replication

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BrokerNode
+import ClusterControl
 import ControllerNode
 import Metadata
+import NodeRuntime
 import Primitives
 import Settings
 import Simulation

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Metadata
+import ClusterControl
 import Primitives
 
 /// A broker's way to the controller: follows the metadata and submits commands, over a connection that is made anew

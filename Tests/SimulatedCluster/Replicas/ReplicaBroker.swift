@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterControl
 import Groups
 import Metadata
 import Primitives
@@ -261,7 +262,7 @@ final class ReplicaBroker {
         guard let epoch, let wanted = partition.withLeader({ $0.nextProposal(at: process.now) }), let wanted else {
             return
         }
-        let proposal = Metadata.InSyncProposal(
+        let proposal = ClusterControl.InSyncProposal(
             partition: partition.id, leaderEpoch: wanted.leaderEpoch, partitionEpoch: wanted.partitionEpoch,
             inSyncReplicas: wanted.members.map { member in
                 .init(member.node, epoch: member.node == id ? epoch : BrokerEpoch(member.brokerEpoch))
@@ -275,7 +276,7 @@ final class ReplicaBroker {
     }
 
     private static func outcome(
-        _ outcome: AlterPartitions.Outcome?, of proposal: Metadata.InSyncProposal, by leader: NodeID
+        _ outcome: AlterPartitions.Outcome?, of proposal: ClusterControl.InSyncProposal, by leader: NodeID
     ) -> InSyncOutcome {
         guard let outcome else { return .unknown }
         guard case .success(let results) = outcome, let result = results.first else { return .stale }

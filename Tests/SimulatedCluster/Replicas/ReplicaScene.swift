@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterControl
 import Groups
 import Metadata
 import Primitives

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import ClusterSecurity
 import Primitives
 import Synchronization
@@ -27,7 +28,7 @@ struct RPCSecurityTests {
         }
         service.raw(Replicas.fetchLog) { $0.respond(Payload(Replicas.FetchLogResponse())) }
         service.raw(Admin.authenticate) { call in
-            guard let request = try? call.request.decoded(as: Admin.AuthenticateRequest.self),
+            guard let request = try? call.request.decoded(as: Authentication.AuthenticateRequest.self),
                 let mechanism = SaslMechanism(rawValue: request.mechanism)
             else { return call.fail(RPCError(.invalidRequest, "?")) }
             var directory = SecurityImage()
@@ -37,12 +38,12 @@ struct RPCSecurityTests {
             switch exchange.receive(request.message.array, knowing: directory) {
             case .challenge(let message):
                 call.exchange = exchange
-                call.respond(Payload(Admin.AuthenticateResponse.with { $0.message = SharedBytes(message) }))
+                call.respond(Payload(Authentication.AuthenticateResponse.with { $0.message = SharedBytes(message) }))
             case .authenticated(let principal, let message):
                 call.loggedIn(as: principal, by: mechanism, forMilliseconds: nil)
                 call.respond(
                     Payload(
-                        Admin.AuthenticateResponse.with { ($0.message, $0.isComplete) = (SharedBytes(message), true) }))
+                        Authentication.AuthenticateResponse.with { ($0.message, $0.isComplete) = (SharedBytes(message), true) }))
             case .token, .refused: call.fail(RPCError(.unauthorized, "the login failed"))
             }
         }
@@ -59,7 +60,7 @@ struct RPCSecurityTests {
         let group = ShardLoopGroup(count: 1)
         let server = try await RPCServer.bind(
             host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: .broker, clusterID: "c"),
-            service: service(), security: security)
+            service: service(), catalogue: Admin.methods, security: security)
         let result: Result<Void, any Error>
         do {
             try await body { credentials, hello in

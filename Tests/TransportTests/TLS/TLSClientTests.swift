@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminProtocol
 import Primitives
 import Testing
 import Transport
@@ -17,7 +18,7 @@ struct TLSClientTests {
         }
         let server = try await RPCServer.bind(
             host: "127.0.0.1", port: 0, group: group, hello: .node(NodeID(1), role: .broker, clusterID: "c"),
-            service: RPCService(), security: RPCServerSecurity(tls: tls))
+            service: RPCService(), catalogue: Admin.methods, security: RPCServerSecurity(tls: tls))
         let client = RPCClient(address: NetworkAddress(host: host, port: server.address.port), loop: group.loops[0])
         let error = await #expect(throws: RPCError.self) {
             try await client.call(Admin.clusterInfo, Admin.ClusterInfoRequest())

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
 import Primitives
 import Settings
-import WireProtocol
 
 struct AccessCheck: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
-import WireProtocol
 
 struct AccessRemove: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

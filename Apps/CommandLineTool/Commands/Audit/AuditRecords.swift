@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ClusterSecurity
 import Foundation
 import MyelinClient
@@ -25,7 +26,7 @@ struct AuditRecord {
 }
 
 extension NodeSession {
-    private static let auditTopic = "__audit"
+    private static let auditTopic = InternalTopic.audit.name
 
     /// Reads the audit log in order.
     ///

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import Primitives
 import Transport

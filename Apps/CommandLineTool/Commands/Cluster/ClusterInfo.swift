@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import Foundation
 import Primitives
-import WireProtocol
 
 struct ClusterInfo: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

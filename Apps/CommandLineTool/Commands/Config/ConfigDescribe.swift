@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
-import WireProtocol
 
 struct ConfigDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

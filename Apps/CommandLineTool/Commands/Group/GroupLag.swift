@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import Primitives
-import WireProtocol
 
 struct GroupLag: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

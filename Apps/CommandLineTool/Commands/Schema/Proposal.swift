@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 import Yams
 
 /// What is registered together with a schema's text.
@@ -70,7 +71,7 @@ struct Proposal {
     ) async throws -> ParsedSchema {
         do {
             return try await registry.client.parse(definition, in: context)
-        } catch let flaw as SchemaError {
+        } catch let flaw as ParseError {
             let missing = Set(file.format.referenceNames(in: file.text)).subtracting(definition.references.map(\.name))
             throw file.invalid(flaw, missing: missing.min(), remedy: "SUBJECT:VERSION")
         }
@@ -114,14 +115,14 @@ struct Proposal {
     /// The registry ignores members that it does not know, so a slip in a name would go unnoticed there.
     private static func read<Value>(
         _ path: String, _ members: [String], in context: CommandEnvironment,
-        _ make: (JSONValue) throws(SchemaError) -> Value
+        _ make: (JSONValue) throws(ParseError) -> Value
     ) throws -> Value {
         let file = try TextFile(path, in: context)
         do {
             let json =
                 try (try? JSONValue(parsing: file.text)) ?? Yams.compose(yaml: file.text).map(JSONValue.init(yaml:))
             if case .object(let found)? = json, let stranger = found.first(where: { !members.contains($0.name) }) {
-                throw SchemaError("'\(stranger.name)' is none of \(members.joined(separator: ", ")).")
+                throw ParseError("'\(stranger.name)' is none of \(members.joined(separator: ", ")).")
             }
             return try make(json ?? .null)
         } catch {

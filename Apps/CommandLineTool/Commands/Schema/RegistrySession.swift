@@ -6,6 +6,7 @@ import Foundation
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 import Transport
 
 /// A command that asks a schema registry.
@@ -134,7 +135,7 @@ struct RegistrySession: Sendable {
                 "the registry at \(url) needs a valid login: \(refusal.message)",
                 advice: ["Use --\(role)-user and \(role.variable("PASSWORD")), or \(role.variable("TOKEN"))."])
         case (let refusal as RegistryRefusal, _): Failure("\(refusal.message) (error \(refusal.code))")
-        case (let flaw as SchemaError, _): Failure("an answer of the registry cannot be read: \(flaw)")
+        case (let flaw as ParseError, _): Failure("an answer of the registry cannot be read: \(flaw)")
         case (is Failure, _), (is UnhealthyResult, _), (is OutputClosed, _), (is CancellationError, _), (_, nil): error
         case _ where Task.isCancelled: CancellationError()
         case (let fault as TLSFault, let url?):
@@ -158,7 +159,7 @@ struct RegistrySession: Sendable {
     func parse(_ version: SchemaVersion) async throws -> ParsedSchema {
         do {
             return try await client.parse(version.definition, in: version.subject.context)
-        } catch let flaw as SchemaError {
+        } catch let flaw as ParseError {
             throw Failure("\(version.name) cannot be read: \(flaw)")
         }
     }

@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaConfig: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@
 import ArgumentParser
 import Foundation
 import SchemaRegistry
+import Text
 
 /// A schema as somebody saved it.
 struct SchemaFile {
@@ -70,7 +71,7 @@ struct SchemaFile {
     /// - Parameters:
     ///   - missing: A name that the schema refers to, and for which no text was given.
     ///   - remedy: What stands behind the equals sign of `--reference`.
-    func invalid(_ flaw: SchemaError, missing: String?, remedy: String) -> Failure {
+    func invalid(_ flaw: ParseError, missing: String?, remedy: String) -> Failure {
         var advice = missing.map { ["If '\($0)' is another schema, name it: --reference \($0.quoted)=\(remedy)"] } ?? []
         if let other = SchemaFormat(recognizing: text), other != format {
             advice = ["It looks like \(other.title): --type \(other.rawValue.lowercased())"]

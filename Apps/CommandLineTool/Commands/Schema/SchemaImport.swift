@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 import Yams
 
 struct SchemaImport: ParsableCommand, RegistryCommand {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import Foundation
 import MyelinClient
 import Primitives
 import SchemaRegistry
-import WireProtocol
 
 struct TopicConsume: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

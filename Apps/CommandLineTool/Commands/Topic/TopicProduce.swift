@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import MyelinClient
 import Primitives
 import RecordBatch
-import WireProtocol
 
 struct TopicProduce: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

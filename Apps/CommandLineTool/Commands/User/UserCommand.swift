@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
 import Primitives
-import WireProtocol
 
 struct UserCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -2,7 +2,7 @@
 
 internal import Ledger
 internal import Primitives
-internal import SchemaRegistry
+internal import Text
 internal import Usage
 
 // All amounts are whole minor units of `currency`, which have `minorDigits` decimal places.

@@ -5,7 +5,8 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Metering
 internal import NIOCore
-internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 internal import Usage
 
 extension PortalAPI {

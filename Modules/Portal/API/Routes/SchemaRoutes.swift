@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import HTTPTypes
 internal import Primitives
 internal import SchemaRegistry
+internal import Tenancy
 
 extension PortalAPI {
     var schemaRoutes: [Route] {

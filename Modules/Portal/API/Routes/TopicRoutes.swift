@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Governance
 internal import HTTPTypes
-internal import SchemaRegistry
+internal import Tenancy
+internal import Text
 
 extension PortalAPI {
     var topicRoutes: [Route] {

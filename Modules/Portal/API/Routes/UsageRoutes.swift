@@ -4,7 +4,7 @@ internal import Governance
 internal import HTTPTypes
 internal import Ledger
 internal import Metering
-internal import SchemaRegistry
+internal import Text
 internal import Usage
 
 extension PortalAPI {

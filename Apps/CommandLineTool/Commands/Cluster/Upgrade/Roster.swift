@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminClient
+import AdminProtocol
 import WireProtocol
 
 /// Clients for all brokers of a cluster, so that another broker can answer while one restarts.

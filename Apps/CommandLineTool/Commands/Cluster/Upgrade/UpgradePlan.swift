@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import AdminProtocol
 package import Primitives
-package import WireProtocol
+import WireProtocol
 
 /// A process that an upgrade restarts.
 package struct UpgradeNode: Hashable, Sendable, CustomStringConvertible {

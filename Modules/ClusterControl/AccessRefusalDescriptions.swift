@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Metadata
+
+extension AccessRefusal: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .invalidResourceName(let byteCountMax): "a resource name must have 1 to \(byteCountMax) bytes"
+        case .notTheCluster(let name):
+            "'\(name)' is not the cluster: its name is \(ResourcePattern.clusterName), and its pattern literal"
+        case .operationNotOfKind(let operation, let kind):
+            "\(operation) is not an operation on a \(kind); the operations are "
+                + kind.operations.map { "\($0)" }.joined(separator: ", ")
+        case .notAnAddress(let text): "'\(text)' is not a numeric address such as 192.0.2.7 or 2001:db8::7, nor *"
+        case .invalidName(let name): "'\(name)' is not a valid name for a user or role"
+        case .tooManyEntries(let countMax): "the limit of \(countMax) is already reached"
+        case .tooManyChanges(let countMax): "one request can change at most \(countMax) rules: send several"
+        case .tooManyUsers(let countMax): "\(countMax) users already have credentials, which is the limit"
+        case .invalidIterations(let count):
+            "\(count) iterations: the number must be from \(ScramCredential.iterationsMin) to \(ScramCredential.iterationsMax)"
+        case .notScram(let mechanism): "\(mechanism.rawValue) has no stored credentials"
+        case .malformedCredential: "the salt or keys have the wrong length for the mechanism"
+        case .unknownCredential(let user): "user '\(user)' has no credential of this mechanism"
+        case .duplicateUser(let user): "the credential of user '\(user)' is changed more than once"
+        case .levelTooLow(let level, let needed):
+            "the cluster has \(Features.metadata.name) level \(level), access control needs \(needed): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version"
+        }
+    }
+}

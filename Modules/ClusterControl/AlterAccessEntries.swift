@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import ClusterSecurity
+internal import Metadata
+public import Primitives
+
+/// Adds access rules and removes those that match filters (Kafka's CreateAcls and DeleteAcls).
+public struct AlterAccessEntries: ControllerCommand {
+    public static var name: String { "AlterAccessEntries" }
+    /// The maximum number of rules in the cluster.
+    public static let entryCountMax = 500_000
+    /// The rules that one request may change, as in Kafka. That many fit one log entry and are decided quickly.
+    public static let changeCountMax = 10_000
+
+    public var added: [AccessControlEntry]
+    public var removed: [AccessFilter]
+    /// Returns the outcome without writing anything.
+    public var validateOnly: Bool
+
+    public init(
+        adding added: [AccessControlEntry] = [], removing removed: [AccessFilter] = [], validateOnly: Bool = false
+    ) {
+        self.added = added
+        self.removed = removed
+        self.validateOnly = validateOnly
+    }
+
+    /// The results, in request order.
+    public struct Outcome: Hashable, Sendable, Codable {
+        public var added: [Result<Done, AccessRefusal>]
+        /// The rules that each filter matched.
+        public var removed: [Result<[AccessControlEntry], AccessRefusal>]
+    }
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        var draft = Draft(state)
+        let added = added.map { entry in
+            Result { () throws(AccessRefusal) in
+                try entry.check(on: draft.image)
+                if !draft.image.security.contains(entry) { try draft.change([.entryAdded(entry)]) }
+                return Done()
+            }
+        }
+        let present = draft.image.security
+        let removed = removed.map { filter in
+            Result { () throws(AccessRefusal) in
+                guard draft.image.allowsSecurity else { throw .levelTooLow(of: draft.image) }
+                let picked = present.entries(filter)
+                // An earlier filter may already have removed some of them.
+                try draft.change(picked.filter(draft.image.security.contains).map { .entryRemoved($0) })
+                return picked
+            }
+        }
+        let outcome = Outcome(added: added, removed: removed)
+        return validateOnly ? Decision(outcome) : Decision(outcome, draft)
+    }
+}
+
+extension Draft {
+    fileprivate mutating func change(_ changes: [SecurityRecord]) throws(AccessRefusal) {
+        guard records.count + changes.count <= AlterAccessEntries.changeCountMax else {
+            throw .tooManyChanges(countMax: AlterAccessEntries.changeCountMax)
+        }
+        for change in changes { add(.security(change)) }
+    }
+}
+
+/// Why access rules, roles or credentials were not changed.
+public enum AccessRefusal: Error, Hashable, Sendable, Codable {
+    /// A resource name must have between 1 and `byteCountMax` bytes.
+    case invalidResourceName(byteCountMax: Int)
+    /// A rule for the cluster must use the one fixed cluster name.
+    case notTheCluster(String)
+    /// The operation does not apply to this kind of resource.
+    case operationNotOfKind(AccessOperation, ResourceKind)
+    /// Hosts must be numeric addresses, because a name may later resolve to another machine.
+    case notAnAddress(String)
+    /// The name of the user or role is invalid, or a rule would read it as something else.
+    case invalidName(String)
+    case tooManyEntries(countMax: Int)
+    /// One request changes too many rules.
+    case tooManyChanges(countMax: Int)
+    case tooManyUsers(countMax: Int)
+    /// The number of iterations is out of range.
+    case invalidIterations(Int32)
+    case notScram(SaslMechanism)
+    /// The salt or keys have the wrong length for the mechanism.
+    case malformedCredential
+    case unknownCredential(user: String)
+    /// The request changes one credential twice.
+    case duplicateUser(String)
+    case levelTooLow(Int16, needed: Int16)
+}
+
+extension AccessRefusal {
+    static func levelTooLow(of image: MetadataImage) -> AccessRefusal {
+        .levelTooLow(image.featureLevel(Features.metadata.name), needed: Features.securityLevel)
+    }
+}
+
+extension AccessControlEntry {
+    /// Longest name of a resource, principal or host, in UTF-8 bytes.
+    static let nameByteCountMax = 1_024
+
+    fileprivate func check(on image: MetadataImage) throws(AccessRefusal) {
+        guard image.allowsSecurity else { throw .levelTooLow(of: image) }
+        guard (1...Self.nameByteCountMax).contains(pattern.name.utf8.count) else {
+            throw .invalidResourceName(byteCountMax: Self.nameByteCountMax)
+        }
+        if pattern.kind == .cluster, pattern != .cluster { throw .notTheCluster(pattern.name) }
+        guard operation == .all || pattern.kind.operations.contains(operation) else {
+            throw .operationNotOfKind(operation, pattern.kind)
+        }
+        if principal != .everybody, principal != .anonymous { try principal.checkName() }
+        guard host == Self.everyHost || NumericAddress.canonical(host) != nil else { throw .notAnAddress(host) }
+        guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
+            throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
+        }
+    }
+}

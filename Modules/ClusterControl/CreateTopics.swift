@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Governance
+public import Metadata
+public import Primitives
+public import Settings
+internal import Tenancy
+
+/// A topic to create.
+public struct NewTopic: Hashable, Sendable, Codable {
+    /// An entry of the topic's configuration as asked for; a null value is refused.
+    public struct Config: Hashable, Sendable, Codable {
+        public var name: String
+        public var value: String?
+
+        public init(name: String, value: String?) {
+            self.name = name
+            self.value = value
+        }
+    }
+
+    public var name: String
+    /// −1 means `num.partitions`. Must be −1 with an assignment.
+    public var partitionCount: Int32
+    /// −1 means `default.replication.factor`. Must be −1 with an assignment.
+    public var replicationFactor: Int16
+    /// A manual replica assignment. If empty, the controller chooses the brokers.
+    public var assignment: [ReplicaAssignment]
+    public var configs: [Config]
+
+    public init(
+        name: String, partitionCount: Int32 = -1, replicationFactor: Int16 = -1,
+        assignment: [ReplicaAssignment] = [], configs: [Config] = []
+    ) {
+        self.name = name
+        self.partitionCount = partitionCount
+        self.replicationFactor = replicationFactor
+        self.assignment = assignment
+        self.configs = configs
+    }
+}
+
+/// The manually chosen brokers of one partition. The first is the preferred leader.
+public struct ReplicaAssignment: Hashable, Sendable, Codable {
+    public var partition: PartitionIndex
+    public var brokers: [NodeID]
+
+    public init(partition: PartitionIndex, brokers: [NodeID]) {
+        self.partition = partition
+        self.brokers = brokers
+    }
+}
+
+/// A topic as it was created, or would have been.
+public struct CreatedTopic: Hashable, Sendable {
+    public var name: String
+    /// `.zero` when the request only validates.
+    public var id: TopicID
+    public var partitionCount: Int32
+    public var replicationFactor: Int16
+    /// All topic settings with their values, sorted by name.
+    public var configs: [ConfigEntry]
+}
+
+extension CreatedTopic: Codable {
+    private enum CodingKeys: String, CodingKey { case name, id, partitionCount, replicationFactor, configs }
+
+    public init(from decoder: any Decoder) throws {
+        let container = try decoder.container(keyedBy: CodingKeys.self)
+        name = try container.decode(String.self, forKey: .name)
+        id = try container.decode(TopicID.self, forKey: .id)
+        partitionCount = try container.decode(Int32.self, forKey: .partitionCount)
+        replicationFactor = try container.decode(Int16.self, forKey: .replicationFactor)
+        configs = try container.decode(TravellingConfigs.self, forKey: .configs).known
+    }
+
+    public func encode(to encoder: any Encoder) throws {
+        var container = encoder.container(keyedBy: CodingKeys.self)
+        try container.encode(name, forKey: .name)
+        try container.encode(id, forKey: .id)
+        try container.encode(partitionCount, forKey: .partitionCount)
+        try container.encode(replicationFactor, forKey: .replicationFactor)
+        try container.encode(TravellingConfigs(configs), forKey: .configs)
+    }
+}
+
+/// Why a topic was not created.
+public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
+    case illegalName(TopicNameProblem)
+    case exists(TopicID)
+    /// Another topic's name differs from this one only in `.` and `_`.
+    case collides(with: String)
+    /// The request names the topic more than once.
+    case duplicate
+    case invalidPartitionCount(Int32)
+    case tooManyPartitions(Int, limit: Int)
+    /// The cluster would have this many partitions, which is over the limit.
+    case clusterIsFull(Int, limit: Int)
+    case brokerIsFull(DescriptorShortage)
+    case tenantIsFull(PartitionQuotaExcess)
+    case invalidReplicationFactor(Int16)
+    case tooFewBrokers(replicationFactor: Int, brokerCount: Int)
+    case assignmentWithCounts
+    case invalidAssignment(AssignmentProblem)
+    case config(SettingError)
+    case nullConfig(name: String)
+    case duplicateConfig(name: String)
+    /// The policies that the request violates; never empty.
+    case policies([PolicyViolation])
+}
+
+/// Creates topics. Each one succeeds or is refused independently.
+public struct CreateTopics: ControllerCommand {
+    public static var name: String { "CreateTopics" }
+
+    public var topics: [NewTopic]
+    /// Returns the outcome without writing anything.
+    public var validateOnly: Bool
+    /// Skips the policy checks for an approved exception. nil, from an earlier version, means false.
+    public var ignoresPolicies: Bool?
+
+    public init(_ topics: [NewTopic], validateOnly: Bool = false, ignoresPolicies: Bool = false) {
+        self.topics = topics
+        self.validateOnly = validateOnly
+        self.ignoresPolicies = ignoresPolicies
+    }
+
+    /// The results, in request order.
+    public typealias Outcome = [Result<CreatedTopic, CreateTopicRefusal>]
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies ?? false)
+        let nameCounts = Dictionary(topics.map { ($0.name, 1) }, uniquingKeysWith: +)
+        let outcome = topics.map { topic -> Result<CreatedTopic, CreateTopicRefusal> in
+            guard nameCounts[topic.name] == 1 else { return .failure(.duplicate) }
+            return Result { () throws(CreateTopicRefusal) in try plan.add(topic, using: &entropy) }
+        }
+        guard validateOnly else { return Decision(outcome, records: plan.records) }
+        return Decision(
+            outcome.map { result in
+                result.map { topic in
+                    var topic = topic
+                    topic.id = .zero
+                    return topic
+                }
+            })
+    }
+}
+
+/// The topics of one request that have been accepted so far.
+struct TopicPlan {
+    private(set) var records: [MetadataRecord] = []
+    private let state: ControllerState
+    /// The brokers, with the replicas of this request counted in.
+    private var candidates: [PlacementCandidate]
+    private let configs: EffectiveConfigs
+    private let check: TopicCheck?
+    /// The settings of a topic without overrides, computed once for the whole request.
+    private lazy var inheritedConfigs = configs.topicEntries(overrides: [])
+    private var partitionCount: Int
+    private var quotas: PartitionQuotaCheck
+    private var namesByCollisionKey: [String: String] = [:]
+
+    init(_ state: ControllerState, ignoresPolicies: Bool = false) {
+        self.state = state
+        check = ignoresPolicies ? nil : state.topicCheck
+        candidates = state.image.placementCandidates()
+        configs = EffectiveConfigs(settings: state.settings)
+        partitionCount = state.image.partitionCount
+        quotas = PartitionQuotaCheck(state.image)
+    }
+
+    mutating func add(_ topic: NewTopic, using entropy: inout Entropy) throws(CreateTopicRefusal) -> CreatedTopic {
+        try checkName(topic.name)
+        let replicas = try replicas(of: topic, using: &entropy)
+        try checkRoom(for: replicas.count)
+        if let excess = quotas.excess(adding: replicas.count, to: topic.name) { throw .tenantIsFull(excess) }
+        if let shortage = state.sessions.shortage(of: candidates, for: replicas) { throw .brokerIsFull(shortage) }
+        let overrides = try checkedConfigs(of: topic)
+        let violations = check?.violations(
+            topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
+        if let violations, !violations.isEmpty { throw .policies(violations) }
+        let id = state.image.freshTopicID(using: &entropy)
+        record(topic.name, id, replicas, overrides)
+        return CreatedTopic(
+            name: topic.name, id: id, partitionCount: Int32(replicas.count),
+            replicationFactor: Int16(replicas[0].count),
+            configs: overrides.isEmpty ? inheritedConfigs : configs.topicEntries(overrides: overrides))
+    }
+
+    private func checkName(_ name: String) throws(CreateTopicRefusal) {
+        if let problem = TopicName.problem(of: name) { throw .illegalName(problem) }
+        if let existing = state.image.topic(named: name) { throw .exists(existing.id) }
+        let sibling = TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
+        if let other = state.image.topicName(collidingWith: name) ?? sibling { throw .collides(with: other) }
+    }
+
+    private func replicas(
+        of topic: NewTopic, using entropy: inout Entropy
+    ) throws(CreateTopicRefusal) -> [[NodeID]] {
+        guard topic.assignment.isEmpty else { return try assignedReplicas(of: topic) }
+        let count = topic.partitionCount == -1 ? state.settings[.numPartitions] : Int(topic.partitionCount)
+        let factor =
+            topic.replicationFactor == -1
+            ? state.settings[.defaultReplicationFactor] : Int(topic.replicationFactor)
+        guard count > 0 else { throw .invalidPartitionCount(topic.partitionCount) }
+        guard factor > 0 else { throw .invalidReplicationFactor(topic.replicationFactor) }
+        try checkRoom(for: count)
+        guard factor <= candidates.count else {
+            throw .tooFewBrokers(replicationFactor: factor, brokerCount: candidates.count)
+        }
+        var placement = Placement(over: candidates, using: &entropy)
+        return (0..<count).map { _ in placement.next(replicationFactor: factor) }
+    }
+
+    private func assignedReplicas(of topic: NewTopic) throws(CreateTopicRefusal) -> [[NodeID]] {
+        guard topic.partitionCount == -1, topic.replicationFactor == -1 else { throw .assignmentWithCounts }
+        do throws(AssignmentProblem) {
+            return try state.image.checkedAssignment(topic.assignment, firstPartition: 0, replicationFactor: nil)
+        } catch {
+            throw .invalidAssignment(error)
+        }
+    }
+
+    private func checkRoom(for count: Int) throws(CreateTopicRefusal) {
+        let topicLimit = state.settings[.topicPartitionsMax]
+        let clusterLimit = state.settings[.clusterPartitionsMax]
+        guard count <= topicLimit else { throw .tooManyPartitions(count, limit: topicLimit) }
+        guard partitionCount + count <= clusterLimit else {
+            throw .clusterIsFull(partitionCount + count, limit: clusterLimit)
+        }
+    }
+
+    private func checkedConfigs(
+        of topic: NewTopic
+    ) throws(CreateTopicRefusal) -> [(name: String, value: String)] {
+        var checked: [(name: String, value: String)] = []
+        for config in topic.configs {
+            guard let value = config.value else { throw .nullConfig(name: config.name) }
+            guard !checked.contains(where: { $0.name == config.name }) else {
+                throw .duplicateConfig(name: config.name)
+            }
+            do throws(SettingError) {
+                let definition = try SettingsTable.topic.definition(of: config.name)
+                try state.image.checkLevel(forSetting: config.name)
+                checked.append((config.name, try definition.checked(value)))
+            } catch {
+                throw .config(error)
+            }
+        }
+        return checked.sorted { $0.name < $1.name }
+    }
+
+    private mutating func record(
+        _ name: String, _ id: TopicID, _ replicas: [[NodeID]], _ configs: [(name: String, value: String)]
+    ) {
+        records.append(.topicCreated(TopicRecord(name: name, id: id)))
+        for config in configs {
+            records.append(.configSet(.topic(name), name: config.name, value: config.value))
+        }
+        records += state.image.newPartitions(of: id, from: 0, replicas)
+        partitionCount += replicas.count
+        quotas.add(replicas.count, to: name)
+        for index in candidates.indices {
+            candidates[index].replicaCount += replicas.count { $0.contains(candidates[index].id) }
+            candidates[index].leaderCount += replicas.count { $0[0] == candidates[index].id }
+        }
+        if let key = TopicName.collisionKey(of: name) { namesByCollisionKey[key] = name }
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+internal import Settings
+
+/// Why a broker's replicas leave the in-sync sets.
+enum Departure {
+    /// The broker was fenced or shut down cleanly, so its log has everything that it acknowledged.
+    case clean
+    /// The broker crashed. If it acknowledged writes before they were durable, the end of its log may be gone.
+    case unclean
+    /// The broker came back with a different data folder.
+    case lostData
+}
+
+/// Records decided so far and the image they lead to, for decisions that build upon themselves.
+struct Draft {
+    private(set) var image: MetadataImage
+    private(set) var records: [MetadataRecord] = []
+    private let inSyncReplicasMin: Int
+    private let cachesWrites: Bool
+    /// Caches `min.insync.replicas` of the last topic, because decisions proceed topic by topic.
+    private var lastInSyncMin: (topic: TopicID, value: Int)?
+
+    init(_ state: ControllerState) {
+        image = state.image
+        inSyncReplicasMin = state.settings[.inSyncReplicasMinDefault]
+        cachesWrites = state.settings[.writeCachingDefault]
+    }
+
+    mutating func add(_ record: MetadataRecord) {
+        do throws(ReplayError) {
+            try image.replay(record)
+        } catch {
+            preconditionFailure("decided \(record), which does not follow: \(error)")
+        }
+        records.append(record)
+        if case .partitionChanged = record { return }
+        lastInSyncMin = nil
+    }
+
+    /// Works out what a change of one partition entails, and adds its record.
+    ///
+    /// - Returns: Whether there was anything to change.
+    @discardableResult
+    mutating func change(_ id: PartitionID, _ body: (inout PartitionChange) -> Void = { _ in }) -> Bool {
+        guard let before = image.partition(id) else { preconditionFailure("no partition \(id)") }
+        var change = PartitionChange(id: id, before: before)
+        body(&change)
+        let inSyncMin = inSyncMin(of: id.topic)
+        guard let record = change.record(inSyncMin: inSyncMin, isActive: image.isActive) else { return false }
+        add(.partitionChanged(record))
+        return true
+    }
+
+    /// Removes brokers from all in-sync sets, and so from leadership.
+    ///
+    /// - Parameter departure: `.unclean` counts as `.clean` for topics whose acknowledgements wait for the disk.
+    mutating func relieve(_ brokers: [NodeID], because departure: Departure) {
+        let cachesByDefault = departure == .unclean && image.mayCacheWrites(byDefault: cachesWrites)
+        for id in image.partitions(on: brokers) {
+            let isDurable = departure == .unclean && !(image.cachesWrites(id.topic) ?? cachesByDefault)
+            let departure = isDurable ? .clean : departure
+            change(id) { change in
+                for broker in brokers { change.remove(broker, because: departure) }
+            }
+        }
+    }
+
+    /// Elects leaders for the leaderless partitions of a broker that is active again.
+    mutating func revive(_ broker: NodeID) {
+        for id in image.partitions(on: broker) where image.partition(id)?.leader == NodeID.none { change(id) }
+    }
+
+    /// Recomputes the eligible leaders after `min.insync.replicas` has changed. With a lower minimum, records can be
+    /// acknowledged that the eligible replicas lack.
+    mutating func reviewEligibleLeaders() {
+        let isConcerned = records.contains { record in
+            switch record {
+            case .configSet(_, let name, _), .configRemoved(_, let name): name == "min.insync.replicas"
+            default: false
+            }
+        }
+        guard isConcerned else { return }
+        for id in image.partitions(where: { !$0.eligibleLeaderReplicas.isEmpty }) { change(id) }
+    }
+
+    /// `min.insync.replicas` of a topic.
+    private mutating func inSyncMin(of topic: TopicID) -> Int {
+        if let lastInSyncMin, lastInSyncMin.topic == topic { return lastInSyncMin.value }
+        let value = image.topic(topic).flatMap { image.inSyncReplicasMin(of: $0.name) } ?? inSyncReplicasMin
+        lastInSyncMin = (topic, value)
+        return value
+    }
+}
+
+extension MetadataImage {
+    /// Partitions with a replica on any of the brokers, in order of their ids.
+    func partitions(on brokers: [NodeID]) -> [PartitionID] {
+        guard brokers.count > 1 else { return brokers.first.map { partitions(on: $0) } ?? [] }
+        return Set(brokers.flatMap { partitions(on: $0) }).sorted()
+    }
+
+    /// The topic's own value of `write.caching`; nil if it is not set.
+    fileprivate func cachesWrites(_ topic: TopicID) -> Bool? {
+        self.topic(topic).flatMap { Bool.read(configValue("write.caching", of: .topic($0.name))) }
+    }
+
+    /// Whether `write.caching` is on, on any broker, for topics that do not set it themselves.
+    fileprivate func mayCacheWrites(byDefault isStatic: Bool) -> Bool {
+        func value(_ resource: ConfigResource) -> Bool? { Bool.read(configValue("write.caching", of: resource)) }
+        return value(.brokerDefaults) ?? isStatic || brokers().contains { value(.broker($0.id.rawValue)) == true }
+    }
+
+    /// `min.insync.replicas` as set on the topic or cluster-wide; nil if it is set on neither.
+    func inSyncReplicasMin(of topic: String) -> Int? {
+        let name = "min.insync.replicas"
+        return (configValue(name, of: .topic(topic)) ?? configValue(name, of: .brokerDefaults)).flatMap { Int($0) }
+    }
+}

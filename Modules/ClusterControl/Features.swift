@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Governance
+internal import HashTreeCollections
+public import Consensus
+public import Metadata
+public import Primitives
+internal import Settings
+
+/// Features of the cluster: what its nodes agree to write.
+public enum Features {
+    /// The format of the metadata log and of snapshots.
+    ///
+    /// Level 1 supports one broker. Level 2 adds what several brokers need: fenced registrations, eligible leaders,
+    /// reassignments, draining and losses. Level 3 adds client quotas and client metrics subscriptions. Level 4 adds
+    /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
+    /// validation. Level 7 adds quotas of tenants. A level can be lowered as long as nothing that it added is in use.
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 7)
+    /// From this level of `metadata` on a cluster may have several brokers.
+    static let clusterLevel: Int16 = 2
+    /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
+    static let quotaLevel: Int16 = 3
+    /// From this level of `metadata` on there may be credentials, roles and access rules.
+    static let securityLevel: Int16 = 4
+    /// From this level of `metadata` on there may be policies of topics.
+    static let policyLevel: Int16 = 5
+    /// From this level of `metadata` on every broker enforces the settings of schema validation.
+    static let validationLevel: Int16 = 6
+    /// From this level of `metadata` on there may be quotas of tenants.
+    static let tenantQuotaLevel: Int16 = 7
+
+    /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
+    /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
+    public static let transactions = FeatureRange(name: "transaction.version", levelMin: 1, levelMax: 2)
+
+    /// The features that this version supports, sorted by name, for ApiVersions and broker registration.
+    ///
+    /// Kafka's other features (`metadata.version`, `group.version`, `share.version`) describe things that Myelin does
+    /// not have, so they are not advertised.
+    public static let supported = [metadata, transactions]
+}
+
+extension MetadataImage {
+    /// Whether the records that a cluster of several brokers needs may be written.
+    var allowsClusters: Bool { featureLevel(Features.metadata.name) >= Features.clusterLevel }
+
+    /// Whether client quotas and subscriptions to metrics of clients may be written.
+    var allowsQuotas: Bool { featureLevel(Features.metadata.name) >= Features.quotaLevel }
+
+    /// Whether credentials, roles and access rules may be written.
+    var allowsSecurity: Bool { featureLevel(Features.metadata.name) >= Features.securityLevel }
+
+    /// Whether policies of topics may be written.
+    var allowsPolicies: Bool { featureLevel(Features.metadata.name) >= Features.policyLevel }
+
+    /// Refuses a setting of topics that a broker of the cluster might not enforce.
+    func checkLevel(forSetting name: String) throws(SettingError) {
+        let level = featureLevel(Features.metadata.name)
+        guard level < Features.validationLevel, schemaValidationSettings.contains(where: { $0.name == name }) else {
+            return
+        }
+        throw .levelTooLow(name: name, level: level, needed: Features.validationLevel)
+    }
+
+    private var hasValidationSettings: Bool {
+        configs.values.contains { entries in schemaValidationSettings.contains { entries[$0.name] != nil } }
+    }
+
+    /// Whether the image holds anything that metadata level `level` cannot represent.
+    fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
+        if level < Features.validationLevel, hasValidationSettings { return true }
+        if level < Features.policyLevel, !policies.isEmpty { return true }
+        if level < Features.securityLevel, !security.isEmpty { return true }
+        if level < Features.quotaLevel, quotaEntityCount > 0 || !clientMetricsSubscriptions().isEmpty { return true }
+        return level < Features.clusterLevel && hasClusterFacts
+    }
+
+    /// Whether the image holds anything that needs metadata level 2.
+    private var hasClusterFacts: Bool {
+        let brokers = brokers()
+        guard brokers.count <= 1, brokers.allSatisfy({ $0.isActive && !$0.isDraining }) else { return true }
+        guard reassigningPartitions().isEmpty, losses().isEmpty else { return true }
+        return !partitions { !$0.eligibleLeaderReplicas.isEmpty || $0.leader == .none }.isEmpty
+    }
+}
+
+/// The feature levels that the voters support, as each reported them when it connected to the active controller.
+public struct QuorumFeatures: Sendable {
+    private let voters: VoterSet
+    private let me: NodeID
+    private let understood: [NodeID: [FeatureRange]]
+
+    /// - Parameter me: The deciding controller, whose own levels are checked separately.
+    public init(
+        _ voters: VoterSet = .empty, besides me: NodeID = .none,
+        understanding understood: [NodeID: [FeatureRange]] = [:]
+    ) {
+        self.voters = voters
+        self.me = me
+        self.understood = understood
+    }
+
+    /// The first voter that does not support the level, or has not reported its features.
+    func voter(without level: Int16, of name: String) -> NodeID? {
+        voters.voters.first { voter in
+            voter.id != me && understood[voter.id]?.contains { $0.name == name && $0.contains(level) } != true
+        }?.id
+    }
+}
+
+/// A feature whose level is to change.
+public struct FeatureUpdate: Hashable, Sendable, Codable {
+    /// Which changes of level a request allows. The names are Kafka's (KIP-584).
+    public enum Direction: String, Sendable, Codable {
+        case upgrade
+        /// Also allows a downgrade that loses nothing.
+        case safeDowngrade
+        /// Also allows a downgrade that loses data, which no feature here supports.
+        case unsafeDowngrade
+    }
+
+    public var name: String
+    /// 0 turns the feature off.
+    public var level: Int16
+    public var direction: Direction
+
+    public init(name: String, level: Int16, direction: Direction = .upgrade) {
+        self.name = name
+        self.level = level
+        self.direction = direction
+    }
+}
+
+public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
+    case unknownFeature(String)
+    case unsupportedLevel(Int16, supported: FeatureRange)
+    /// A registered broker does not support the level.
+    case unsupportedByBroker(NodeID)
+    /// A voter does not support the level and would go out of service, or has not reported its features.
+    case unsupportedByController(NodeID)
+    /// The request does not allow a downgrade.
+    case downgrade(current: Int16)
+    /// The metadata holds something that the lower level cannot represent, such as a second broker.
+    case factsInUse(current: Int16)
+    /// No feature supports an unsafe downgrade.
+    case unsafeDowngrade
+    /// The request names the feature more than once.
+    case duplicate
+    /// The feature is required and cannot be turned off.
+    case required
+}
+
+/// Raises or lowers feature levels. Each update succeeds or is refused independently.
+///
+/// After `myelin.metadata` is lowered, a snapshot must be written before an older version opens the folder, because the
+/// log still has records of the higher level.
+public struct UpdateFeatures: ControllerCommand {
+    public static var name: String { "UpdateFeatures" }
+
+    public var updates: [FeatureUpdate]
+    /// Returns the outcome without writing anything.
+    public var validateOnly: Bool
+
+    public init(_ updates: [FeatureUpdate], validateOnly: Bool = false) {
+        self.updates = updates
+        self.validateOnly = validateOnly
+    }
+
+    /// The results, in request order.
+    public typealias Outcome = [Result<Done, UpdateFeatureRefusal>]
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        var decision = Decision<Outcome>([])
+        let nameCounts = Dictionary(updates.map { ($0.name, 1) }, uniquingKeysWith: +)
+        for update in updates {
+            let refusal = nameCounts[update.name] == 1 ? refusal(of: update, on: state) : .duplicate
+            if let refusal {
+                decision.outcome.append(.failure(refusal))
+                continue
+            }
+            decision.outcome.append(.success(Done()))
+            let current = state.image.featureLevel(update.name)
+            guard !validateOnly, current != update.level else { continue }
+            decision.records.append(.featureLevelSet(name: update.name, level: update.level))
+            if update.name == Features.metadata.name, current < Features.clusterLevel,
+                update.level >= Features.clusterLevel
+            {
+                decision.records += state.agreedInSyncMin()
+            }
+        }
+        return decision
+    }
+
+    private func refusal(of update: FeatureUpdate, on state: ControllerState) -> UpdateFeatureRefusal? {
+        let image = state.image
+        guard let feature = Features.supported.first(where: { $0.name == update.name }) else {
+            return .unknownFeature(update.name)
+        }
+        guard update.level != 0 else { return .required }
+        guard feature.contains(update.level) else { return .unsupportedLevel(update.level, supported: feature) }
+        let blocking = image.brokers().first { broker in
+            !broker.features.contains { $0.name == update.name && $0.contains(update.level) }
+        }
+        if let blocking { return .unsupportedByBroker(blocking.id) }
+        let current = image.featureLevel(update.name)
+        // The first controller of a new cluster decides alone: the others may not have started yet.
+        if image.featureLevel(Features.metadata.name) != 0,
+            let blocking = state.quorum.voter(without: update.level, of: update.name)
+        {
+            return .unsupportedByController(blocking)
+        }
+        guard update.level < current else { return nil }
+        switch update.direction {
+        case .upgrade: return .downgrade(current: current)
+        case .safeDowngrade:
+            let isMetadata = update.name == Features.metadata.name
+            return isMetadata && image.hasFacts(above: update.level) ? .factsInUse(current: current) : nil
+        case .unsafeDowngrade: return .unsafeDowngrade
+        }
+    }
+}
+
+extension ControllerState {
+    /// Sets `min.insync.replicas` cluster-wide and removes the values of individual brokers.
+    ///
+    /// Leader eligibility depends on it, so the controller and the leaders must use the same number (KIP-966).
+    fileprivate func agreedInSyncMin() -> [MetadataRecord] {
+        let name = BrokerKey<Int>.inSyncReplicasMinDefault.name
+        var records = image.brokers().map(\.id.rawValue).filter { image.configValue(name, of: .broker($0)) != nil }
+            .map { MetadataRecord.configRemoved(.broker($0), name: name) }
+        if image.configValue(name, of: .brokerDefaults) == nil {
+            let value = String(settings[.inSyncReplicasMinDefault])
+            records.append(.configSet(.brokerDefaults, name: name, value: value))
+        }
+        return records
+    }
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+
+/// How the leader of a partition is chosen.
+enum Election {
+    /// Keeps the current leader as long as it is in sync and active.
+    case ifNeeded
+    /// Elects the first replica if it is in sync and active.
+    case preferred
+    /// Elects any live replica if necessary, even one that may lack acknowledged records, preferring the given ones.
+    case unclean(preferring: [NodeID])
+}
+
+/// A change of one partition, from which the new leader, in-sync set and eligible replicas are derived (KIP-966).
+///
+/// The leader is chosen from the in-sync replicas, or else from the eligible ones; only an unclean election picks
+/// another. Nothing is acknowledged while fewer than `min.insync.replicas` are in sync, so the replicas that left since
+/// then have every acknowledged record and are eligible.
+struct PartitionChange {
+    let id: PartitionID
+    let before: PartitionImage
+    var replicas: [NodeID]
+    var inSync: [NodeID]
+    var adding: [NodeID]
+    var removing: [NodeID]
+    var election = Election.ifNeeded
+    /// The leader itself proposes this in-sync set.
+    var isConfirmed = false
+    /// Replicas that may lack acknowledged records, and so are not eligible.
+    private var untrusted: [NodeID] = []
+    /// Replicas that have lost all their data.
+    private var emptied: [NodeID] = []
+
+    init(id: PartitionID, before: PartitionImage) {
+        self.id = id
+        self.before = before
+        replicas = before.replicas
+        inSync = before.inSyncReplicas
+        adding = before.addingReplicas
+        removing = before.removingReplicas
+    }
+
+    /// Removes a broker from the in-sync set, and from the eligible replicas if it may lack acknowledged records.
+    ///
+    /// After a crash the last remaining replica stays eligible, because no other replica has more.
+    mutating func remove(_ broker: NodeID, because departure: Departure) {
+        inSync.removeAll { $0 == broker }
+        let hasOthers = (inSync + before.eligibleLeaderReplicas).contains { $0 != broker && !untrusted.contains($0) }
+        switch departure {
+        case .clean: break
+        case .unclean: if hasOthers { untrusted.append(broker) }
+        case .lostData:
+            untrusted.append(broker)
+            emptied.append(broker)
+        }
+    }
+
+    /// - Parameters:
+    ///   - inSyncMin: `min.insync.replicas`, which is capped at the number of replicas.
+    ///   - isActive: Whether a broker may lead.
+    /// - Returns: nil when nothing changes.
+    func record(inSyncMin: Int, isActive: (NodeID) -> Bool) -> PartitionChangeRecord? {
+        var after = before
+        after.replicas = replicas
+        after.inSyncReplicas = replicas.filter(inSync.contains)
+        after.addingReplicas = adding
+        after.removingReplicas = removing
+        if isConfirmed || !awaitsLeader { completeReassignment(of: &after, inSyncMin: inSyncMin) }
+        after.eligibleLeaderReplicas = eligible(after, inSyncMin: inSyncMin)
+        let inSyncBefore = after.inSyncReplicas
+        elect(&after, isActive: isActive)
+        if after.inSyncReplicas != inSyncBefore {
+            after.eligibleLeaderReplicas = eligible(after, inSyncMin: inSyncMin)
+        }
+        return PartitionChangeRecord(id: id, from: before, to: after)
+    }
+
+    /// Whether completing the reassignment must wait for the leader's confirmation, because the leader may still be
+    /// copying records from the departing replicas.
+    private var awaitsLeader: Bool {
+        (before.isReassigning || !removing.isEmpty) && adding.allSatisfy(before.inSyncReplicas.contains)
+    }
+
+    /// Drops the departing replicas once all new ones are in sync and enough stay in sync for producers to continue.
+    private func completeReassignment(of partition: inout PartitionImage, inSyncMin: Int) {
+        guard partition.isReassigning else { return }
+        let staying = partition.replicas.filter { !removing.contains($0) }
+        let inSync = partition.inSyncReplicas.filter { !removing.contains($0) }
+        let needed = min(inSyncMin, staying.count, partition.inSyncReplicas.count)
+        guard !inSync.isEmpty, inSync.count >= needed, adding.allSatisfy(inSync.contains) else { return }
+        partition.replicas = staying
+        partition.inSyncReplicas = inSync
+        partition.addingReplicas = []
+        partition.removingReplicas = []
+    }
+
+    private func eligible(_ partition: PartitionImage, inSyncMin: Int) -> [NodeID] {
+        guard partition.inSyncReplicas.count < partition.inSyncMin(configured: inSyncMin) else { return [] }
+        return partition.replicas.filter { replica in
+            let hadAll =
+                before.inSyncReplicas.contains(replica) || before.eligibleLeaderReplicas.contains(replica)
+            return hadAll && !partition.inSyncReplicas.contains(replica) && !untrusted.contains(replica)
+        }
+    }
+
+    private func elect(_ partition: inout PartitionImage, isActive: (NodeID) -> Bool) {
+        let inSync = partition.inSyncReplicas
+        func mayLead(_ broker: NodeID) -> Bool { inSync.contains(broker) && isActive(broker) }
+        if case .preferred = election, let first = partition.replicas.first, mayLead(first) {
+            partition.leader = first
+        } else if !(mayLead(partition.leader) && partition.replicas.contains(partition.leader)) {
+            partition.leader = partition.replicas.first(where: mayLead) ?? .none
+        }
+        if partition.leader == .none { partition.electOutOfSync(election, isActive: isActive) }
+        if partition.leader != .none {
+            partition.lastKnownLeader = .none
+        } else if before.leader != .none {
+            partition.lastKnownLeader = before.leader
+        }
+        if emptied.contains(partition.lastKnownLeader) { partition.lastKnownLeader = .none }
+    }
+}
+
+extension PartitionImage {
+    /// Elects the first eligible replica. An unclean election falls back to a preferred candidate, the last known
+    /// leader, or the first live replica. The new leader is then the only in-sync replica.
+    fileprivate mutating func electOutOfSync(_ election: Election, isActive: (NodeID) -> Bool) {
+        var elected = replicas.first { eligibleLeaderReplicas.contains($0) && isActive($0) }
+        if elected == nil, case .unclean(let preferred) = election {
+            elected = (preferred + [lastKnownLeader] + replicas).first { replicas.contains($0) && isActive($0) }
+        }
+        guard let elected else { return }
+        leader = elected
+        inSyncReplicas = [elected]
+    }
+}
+
+extension PartitionChangeRecord {
+    /// nil when nothing differs.
+    fileprivate init?(id: PartitionID, from old: PartitionImage, to new: PartitionImage) {
+        guard old != new else { return nil }
+        func changed<Value: Equatable>(_ old: Value, _ new: Value) -> Value? { old == new ? nil : new }
+        self.init(
+            id: id, leader: changed(old.leader, new.leader),
+            inSyncReplicas: changed(old.inSyncReplicas, new.inSyncReplicas),
+            replicas: changed(old.replicas, new.replicas),
+            eligibleLeaderReplicas: changed(old.eligibleLeaderReplicas, new.eligibleLeaderReplicas),
+            lastKnownLeader: changed(old.lastKnownLeader, new.lastKnownLeader),
+            addingReplicas: changed(old.addingReplicas, new.addingReplicas),
+            removingReplicas: changed(old.removingReplicas, new.removingReplicas))
+    }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Governance
+internal import Metadata
+internal import Primitives
+internal import Settings
+
+// One line for the user. It omits the name of the resource, which every response already shows beside it.
+
+extension AssignmentProblem: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .partitionsNotConsecutive(let first, let count):
+            "partitions must be \(first) to \(first + count - 1), each once"
+        case .noBroker(let partition): "partition \(partition) has no broker"
+        case .brokerTwice(let partition, let broker): "partition \(partition) names broker \(broker) twice"
+        case .unknownBroker(let partition, let broker):
+            "partition \(partition) names broker \(broker), which is unknown"
+        case .unequalReplicationFactor(let partition, let expected, let found):
+            "partition \(partition) has \(found) replicas, the others have \(expected)"
+        case .noLiveBroker(let partition): "none of the brokers chosen for partition \(partition) is live"
+        }
+    }
+}
+
+extension CreateTopicRefusal: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .illegalName(let problem): problem.description
+        case .exists(let id): "the topic exists, with id \(id)"
+        case .collides(let other): "the name differs from topic '\(other)' only in '.' and '_'"
+        case .duplicate: "the request names the topic more than once"
+        case .invalidPartitionCount(let count): "\(count) partitions: give at least 1, or -1 for num.partitions"
+        case .tooManyPartitions(let count, let limit):
+            "\(count) partitions: a topic has at most \(limit) (myelin.topic.partitions.max)"
+        case .clusterIsFull(let count, let limit):
+            "the cluster would have \(count) partitions, the limit is \(limit) (myelin.cluster.partitions.max)"
+        case .invalidReplicationFactor(let factor):
+            "replication factor \(factor): give at least 1, or -1 for default.replication.factor"
+        case .brokerIsFull(let shortage): shortage.description
+        case .tenantIsFull(let excess): excess.description
+        case .tooFewBrokers(let factor, let count):
+            "replication factor \(factor) needs as many brokers, and \(count) live"
+        case .assignmentWithCounts: "give either an assignment or counts of partitions and replicas"
+        case .invalidAssignment(let problem): "the assignment is invalid: \(problem)"
+        case .config(let error): error.description
+        case .nullConfig(let name): "\(name) has no value"
+        case .duplicateConfig(let name): "\(name) is given more than once"
+        case .policies(let violations): violations.sentence
+        }
+    }
+}
+
+extension DeleteTopicRefusal: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .unknown(.name(let name)): "there is no topic '\(name)'"
+        case .unknown(.id(let id)): "there is no topic with id \(id)"
+        case .duplicate: "the request names the topic more than once"
+        case .isAudit: "the audit cannot be deleted: its retention.ms says how long records stay"
+        }
+    }
+}
+
+extension CreatePartitionsRefusal: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .unknownTopic(let name): "there is no topic '\(name)'"
+        case .duplicate: "the request names the topic more than once"
+        case .isInternal: "the topic is internal: the number of its partitions cannot change"
+        case .notMore(let current, let asked):
+            "the topic has \(current) partitions and \(asked) were requested: partitions can only be added"
+        case .tooManyPartitions(let count, let limit):
+            "\(count) partitions: a topic has at most \(limit) (myelin.topic.partitions.max)"
+        case .clusterIsFull(let count, let limit):
+            "the cluster would have \(count) partitions, the limit is \(limit) (myelin.cluster.partitions.max)"
+        case .brokerIsFull(let shortage): shortage.description
+        case .tenantIsFull(let excess): excess.description
+        case .tooFewBrokers(let factor, let count):
+            "replication factor \(factor) needs as many brokers, and \(count) live"
+        case .assignmentCount(let expected, let found): "\(found) assignments for \(expected) new partitions"
+        case .invalidAssignment(let problem): "the assignment is invalid: \(problem)"
+        case .policies(let violations): violations.sentence
+        }
+    }
+}
+
+extension AlterConfigRefusal: CustomStringConvertible {
+    public var description: String {
+        switch self {
+        case .unsupportedResource(.brokerLogger): "levels of single loggers cannot be changed: use log.level"
+        case .unsupportedResource(.group): "configuration of single groups is not supported"
+        case .unsupportedResource(.unknown(let number)): "resource type \(number) is not supported"
+        case .unsupportedResource(.topic), .unsupportedResource(.broker), .unsupportedResource(.clientMetrics):
+            "the resource type is not supported"
+        case .unknownTopic(let name): "there is no topic '\(name)'"
+        case .illegalTopicName(let problem): problem.description
+        case .invalidBrokerID(let name): "'\(name)' is not a valid broker id"
+        case .unknownBroker(let id): "there is no broker \(id)"
+        case .setting(let error): error.description
+        case .nullValue(let name): "\(name) has no value"
+        case .duplicateResource: "the request names the resource more than once"
+        case .duplicateConfig(let name): "\(name) is changed more than once"
+        case .agreedByAll(let name):
+            "\(name) is one value for all brokers: change it for all of them (broker \"\"); it cannot be removed"
+        case .missingName: "a subscription to client metrics needs a name"
+        case .tooManySubscriptions(let countMax):
+            "there are \(countMax) client metrics subscriptions, which is the limit"
+        case .levelTooLow(let level, let needed):
+            "the cluster has \(Features.metadata.name) level \(level), and this needs \(needed): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version"
+        case .policies(let violations): violations.sentence
+        }
+    }
+}

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import OrderedCollections
+import Primitives
+import Tenancy
+import Testing
+
+/// Rows in memory, found by their members as a table finds them.
+struct MemoryRows: Rows {
+    private var rows: [RowKey: any Row] = [:]
+
+    func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? { rows[RowKey(kind: R.kind, id: id)] as? R }
+
+    func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
+        rows.values.compactMap { $0 as? R }.filter { row in
+            Mirror(reflecting: row).children.contains { $0.label == member && "\($0.value)" == value }
+        }.sorted { $0.id < $1.id }
+    }
+
+    /// Decides and keeps what the decision changes.
+    mutating func decide<Answer>(
+        at now: Int64 = 1_000, _ body: (inout Draft<MemoryRows>) throws -> Answer
+    ) throws -> Answer {
+        var draft = Draft(self, at: Timestamp(now))
+        let answer = try body(&draft)
+        for (key, row) in draft.changes { rows[key] = row }
+        return answer
+    }
+}
+
+/// Two tenants, people of every kind, and what they own.
+struct TenancyWorld {
+    /// Who somebody is for the tenant `pay`.
+    enum Person: String, CaseIterable {
+        case stranger, viewer, developer, admin, platformAdmin
+
+        var email: String { "\(rawValue.lowercased())@pay.example" }
+    }
+
+    var rows = MemoryRows()
+
+    func account(_ person: Person) throws -> Account { try #require(try rows.find(Account.self, person.email)) }
+
+    init() throws {
+        for person in Person.allCases.reversed() {
+            _ = try rows.decide {
+                try $0.register(name: person.rawValue, email: person.email, passwordHash: nil, admins: [])
+            }
+        }
+        let (root, outsider) = (try account(.platformAdmin), try account(.stranger))
+        _ = try rows.decide { try $0.createTenant("pay", by: root) }
+        _ = try rows.decide { try $0.createTenant("web", by: outsider) }
+        for (person, role) in [(Person.viewer, TenantRole.viewer), (.developer, .developer), (.admin, .admin)] {
+            try rows.decide { try $0.setRole(role, of: person.email, in: "pay", by: root) }
+        }
+        _ = try rows.decide { try $0.createApplication("bill", of: "pay", in: "production", by: root) }
+        _ = try rows.decide { try $0.createApplication("shop", of: "web", in: "production", by: outsider) }
+        for name in ["orders", "refunds"] {
+            _ = try rows.decide { try $0.createTopic(TopicPlan(name: name), of: "pay", in: "production", by: root) }
+        }
+        _ = try rows.decide { try $0.createTopic(TopicPlan(name: "clicks"), of: "web", in: "production", by: outsider) }
+        // `web` waits for the one, and has got the other.
+        try ask(for: "pay.orders", id: "open", by: outsider)
+        try ask(for: "pay.refunds", id: "done", by: outsider)
+        _ = try rows.decide { try $0.approve("done", reason: nil, by: root) }
+    }
+
+    private mutating func ask(for topic: String, id: String, by account: Account) throws {
+        _ = try rows.decide {
+            try $0.requestAccess(
+                id: id, to: topic, for: "web.shop", .read, in: "production", purpose: "Totals", expiresAt: nil,
+                by: account)
+        }
+    }
+}
