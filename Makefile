@@ -1,6 +1,6 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run cluster test check check-sanitizers torture oracles bench docs package clean help
+.PHONY: run cluster test unit check check-sanitizers torture oracles bench docs package clean help
 .DEFAULT_GOAL := help
 
 help: ## What can be made
@@ -12,16 +12,22 @@ run: ## Build and start one node, filled with this machine's own package data (A
 
 cluster: ## Build and start three brokers, three controllers and a portal in ./.cluster (ARGS="…" passes flags on)
 	@infra/ci/install-dependencies build
-	@echo "building (slow the first time) …" >&2
-	@for product in myelin-broker myelin-controller myelin-portal myelin; do swift build -c release --product $$product >&2 || exit; done
+	@infra/local/build myelin-broker myelin-controller myelin-portal myelin
 	@infra/local/cluster up --foreground $(ARGS)
 
 test: ## Everything continuous integration runs
 	@infra/ci/install-dependencies test
 	@infra/ci/test
 
-check: ## Format, tidiness, architecture, freshness of generated code
+unit: ## The unit tests of one module, in a debug build (MODULE=Groups; ARGS="--filter NAME" for some)
+	@[ -n "$(MODULE)" ] || { echo "name a module: make unit MODULE=Groups" >&2; exit 2; }
+	@for name in $(MODULE); do [ -d "Tests/$${name}Tests" ] || { echo "there is no Tests/$${name}Tests" >&2; exit 2; }; done
 	@infra/ci/install-dependencies build
+	@UNIT_TESTS="$(MODULE)" swift build --product myelinPackageTests
+	@UNIT_TESTS="$(MODULE)" swift test --skip-build $(ARGS)
+
+check: ## Format, types of Python, tidiness, architecture, freshness of generated code; no release build
+	@infra/ci/install-dependencies check
 	@infra/ci/test check
 
 check-sanitizers: ## Unit tests under ThreadSanitizer and AddressSanitizer, with coverage (an hour)
@@ -40,6 +46,7 @@ oracles: ## Generated schemas and values, judged by other libraries and by ours 
 
 bench: ## Figures beside a bare C baseline of the same run, and beside Kafka if KAFKA_HOME is set
 	@infra/ci/install-dependencies bench
+	@infra/local/build myelin-standalone myelin-broker myelin-controller myelin
 	@Benchmarks/run $(ARGS)
 
 docs: ## The reference of the Swift client, as pages in .build/docs
@@ -48,8 +55,7 @@ docs: ## The reference of the Swift client, as pages in .build/docs
 
 package: ## A Debian package and an archive of all that is installed, in .build/package
 	@infra/ci/install-dependencies build
-	@for product in myelin myelin-standalone myelin-broker myelin-controller myelin-portal generate-manual; do \
-	    swift build -c release --product $$product >&2 || exit; done
+	@infra/local/build myelin myelin-standalone myelin-broker myelin-controller myelin-portal generate-manual
 	@infra/package/build
 
 clean: ## Remove everything that was built
