@@ -36,7 +36,8 @@ public enum HashFunction: Sendable {
         return key
     }
 
-    var algorithm: OpaquePointer? {
+    /// The `EVP_MD`.
+    package var algorithm: OpaquePointer? {
         switch self {
         case .md5: unsafe EVP_md5()
         case .sha256: unsafe EVP_sha256()

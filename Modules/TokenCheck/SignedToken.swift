@@ -2,10 +2,9 @@
 
 internal import ClusterSecurity
 internal import FoundationEssentials
+internal import Text
 
 /// A parsed but unverified JWT (RFC 7519, in the compact form of RFC 7515).
-///
-/// It is parsed without jwt-kit, whose header type traps on a number too large for an integer. Any client can send one.
 struct SignedToken {
     private struct Header: Decodable {
         let alg: String
@@ -23,19 +22,20 @@ struct SignedToken {
 
     init(_ text: String) throws(SaslRefusal) {
         let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        guard parts.count == 3, let header = Data(base64URL: parts[0]), let claims = Data(base64URL: parts[1]),
-            let signature = Data(base64URL: parts[2])
+        guard parts.count == 3, let header = Base64.decode(String(Substring(parts[0]))),
+            let claims = Base64.decode(String(Substring(parts[1]))),
+            let signature = Base64.decode(String(Substring(parts[2])))
         else { throw .invalidToken }
         do {
-            let header = try JSONDecoder().decode(Header.self, from: header)
+            let header = try JSONDecoder().decode(Header.self, from: Data(header))
             guard header.crit == nil else { throw SaslRefusal.invalidToken }
             (algorithm, keyID) = (header.alg, header.kid)
-            self.claims = try JSONDecoder().decode([String: Claim].self, from: claims)
+            self.claims = try JSONDecoder().decode([String: Claim].self, from: Data(claims))
         } catch {
             throw .invalidToken
         }
         signed = Array(text.utf8.prefix(parts[0].count + 1 + parts[1].count))
-        self.signature = Array(signature)
+        self.signature = signature
     }
 }
 
@@ -73,20 +73,5 @@ enum Claim: Decodable {
     /// Converts a claim in seconds since 1970 to milliseconds.
     var milliseconds: Int64? {
         if case .number(let seconds) = self { Int64(exactly: (seconds * 1_000).rounded()) } else { nil }
-    }
-}
-
-extension Data {
-    /// RFC 4648, section 5, without padding.
-    fileprivate init?(base64URL text: Substring.UTF8View) {
-        var standard = text.map { byte in
-            switch byte {
-            case UInt8(ascii: "-"): UInt8(ascii: "+")
-            case UInt8(ascii: "_"): UInt8(ascii: "/")
-            default: byte
-            }
-        }
-        standard += repeatElement(UInt8(ascii: "="), count: (4 - standard.count % 4) % 4)
-        self.init(base64Encoded: Data(standard))
     }
 }

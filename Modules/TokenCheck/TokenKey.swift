@@ -1,27 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Certificates
+internal import Cryptography
 internal import FoundationEssentials
-internal import JWTKit
+internal import Text
 
 /// A public key that verifies tokens.
 struct TokenKey: Sendable {
     let id: String?
     /// The algorithm comes from the key, never from the token, so that a token cannot choose a weaker one or `none`.
-    private let algorithm: any JWTAlgorithm
+    private let algorithm: String
+    private let key: PublicKey
 
-    /// Parses a key set (RFC 7517), skipping keys that are not for signing or use an unsupported algorithm.
-    static func all(in set: [UInt8]) async throws -> [TokenKey] {
-        var keys: [TokenKey] = []
-        for entry in try JSONDecoder().decode(KeySet.self, from: Data(set)).keys.prefix(countMax) {
-            guard var key = entry.key else { continue }
-            let id = key.keyIdentifier?.string
-            key.keyIdentifier = JWKIdentifier(string: id ?? "")
-            key.algorithm = key.algorithm ?? key.usualAlgorithm
-            let collection = JWTKeyCollection()
-            guard let algorithm = try? await collection.add(jwk: key).getKey() else { continue }
-            keys.append(TokenKey(id: id, algorithm: algorithm))
+    /// Parses a key set (RFC 7517), skipping keys that are weak, are not for signing or use an unsupported algorithm.
+    static func all(in set: [UInt8]) throws -> [TokenKey] {
+        try JSONDecoder().decode(KeySet.self, from: Data(set)).keys.prefix(countMax).compactMap { entry in
+            guard let fields = entry.key, fields.use == nil || fields.use == "sig",
+                let algorithm = fields.alg ?? fields.usualAlgorithm, let key = fields.publicKey(for: algorithm)
+            else { return nil }
+            return TokenKey(id: fields.kid, algorithm: algorithm, key: key)
         }
-        return keys
     }
 
     /// A generous bound: providers usually publish two or three keys.
@@ -31,37 +29,63 @@ struct TokenKey: Sendable {
     func isNamed(by token: SignedToken) -> Bool { token.keyID == nil || id == nil || token.keyID == id }
 
     func signed(_ token: SignedToken) -> Bool {
-        guard algorithm.name == token.algorithm else { return false }
-        return (try? algorithm.verify(token.signature, signs: token.signed)) ?? false
+        algorithm == token.algorithm && key.verifies(token.signature, of: token.signed)
     }
 }
 
 private struct KeySet: Decodable {
-    /// Each entry is decoded separately, so that one key of an unknown type does not invalidate the others.
+    /// Each entry is decoded separately, so that one malformed key does not invalidate the others.
     struct Entry: Decodable {
-        let key: JWK?
+        let key: WebKey?
 
-        private enum Field: String, CodingKey { case use }
-
-        init(from decoder: any Decoder) throws {
-            let use = try? decoder.container(keyedBy: Field.self).decodeIfPresent(String.self, forKey: .use)
-            key = use == nil || use == "sig" ? try? JWK(from: decoder) : nil
-        }
+        init(from decoder: any Decoder) { key = try? WebKey(from: decoder) }
     }
 
     let keys: [Entry]
 }
 
-extension JWK {
-    /// The default algorithm for a key that names none.
-    fileprivate var usualAlgorithm: Algorithm? {
-        switch (keyType, curve?.rawValue) {
-        case (.rsa, _): .rs256
-        case (.ecdsa, "P-256"): .es256
-        case (.ecdsa, "P-384"): .es384
-        case (.ecdsa, "P-521"): .es512
-        case (.octetKeyPair, _): .eddsa
+/// The public fields of a JSON Web Key (RFC 7517, section 4; RFC 7518, section 6; RFC 8037, section 2).
+private struct WebKey: Decodable {
+    let kty: String
+    let use, alg, kid, crv, n, e, x, y: String?
+
+    /// The algorithm for a key that names none.
+    var usualAlgorithm: String? {
+        switch (kty, crv) {
+        case ("RSA", _): "RS256"
+        case ("EC", "P-256"): "ES256"
+        case ("EC", "P-384"): "ES384"
+        case ("EC", "P-521"): "ES512"
+        case ("OKP", _): "EdDSA"
         default: nil
         }
+    }
+
+    /// nil unless this is a sound key of the type that `algorithm` needs.
+    func publicKey(for algorithm: String) -> PublicKey? {
+        switch (kty, algorithm) {
+        case ("RSA", "RS256"): rsa(.pkcs1, .sha256)
+        case ("RSA", "RS384"): rsa(.pkcs1, .sha384)
+        case ("RSA", "RS512"): rsa(.pkcs1, .sha512)
+        case ("RSA", "PS256"): rsa(.pss, .sha256)
+        case ("RSA", "PS384"): rsa(.pss, .sha384)
+        case ("RSA", "PS512"): rsa(.pss, .sha512)
+        case ("EC", "ES256"): ecdsa(.p256, .sha256)
+        case ("EC", "ES384"): ecdsa(.p384, .sha384)
+        case ("EC", "ES512"): ecdsa(.p521, .sha512)
+        case ("OKP", "EdDSA") where crv == "Ed25519": x.flatMap(Base64.decode).flatMap { PublicKey(ed25519: $0) }
+        default: nil
+        }
+    }
+
+    private func rsa(_ padding: PublicKey.RSAPadding, _ hash: HashFunction) -> PublicKey? {
+        guard let modulus = n.flatMap(Base64.decode), let exponent = e.flatMap(Base64.decode) else { return nil }
+        return PublicKey(modulus: modulus, exponent: exponent, padding: padding, hash: hash)
+    }
+
+    private func ecdsa(_ curve: PublicKey.Curve, _ hash: HashFunction) -> PublicKey? {
+        guard crv == nil || crv == curve.rawValue, let x = x.flatMap(Base64.decode), let y = y.flatMap(Base64.decode)
+        else { return nil }
+        return PublicKey(curve: curve, x: x, y: y, hash: hash)
     }
 }

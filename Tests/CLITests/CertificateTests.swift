@@ -144,6 +144,81 @@ struct CertificateTests {
         }
     }
 
+    /// A copy of the folder that release 84dffe06 made.
+    private func withReleasedFolder(_ body: (Folder) async throws -> Void) async throws {
+        let released = URL(filePath: #filePath).deletingLastPathComponent()
+            .appending(path: "../Vectors/certificates-84dffe06").standardized
+        let folder = Folder(
+            path: FileManager.default.temporaryDirectory.appending(path: "myelin-certs-\(UUID().uuidString)").path)
+        try FileManager.default.copyItem(atPath: released.path, toPath: folder.path)
+        defer { try? FileManager.default.removeItem(atPath: folder.path) }
+        try await body(folder)
+    }
+
+    @Test("the certificates of release 84dffe06 are shown as that release showed them")
+    func releasedShown() async throws {
+        try await withReleasedFolder { folder in
+            let shown = await folder.certs("show", "--output", "json").output.replacing(folder.path, with: ".")
+            let documents = try [shown, folder.text("show.json")].map {
+                try JSONSerialization.jsonObject(with: Data($0.utf8)) as? NSDictionary
+            }
+            #expect(documents[0] != nil && documents[0] == documents[1], "\(shown)")
+        }
+    }
+
+    @Test("an authority of release 84dffe06 renews and revokes, and what it signed then keeps its state")
+    func releasedRenewed() async throws {
+        try await withReleasedFolder { folder in
+            let extensions = { (name: String) in
+                let list = "basicConstraints,keyUsage,extendedKeyUsage,authorityKeyIdentifier,subjectAltName"
+                return try folder.openssl(["x509", "-in", name, "-noout", "-subject", "-issuer", "-ext", list]).output
+            }
+            let before = try ["ca.pem", "broker-1.pem"].map(extensions)
+            try folder.text("ca.pem").write(toFile: "\(folder.path)/old.crt", atomically: true, encoding: .utf8)
+            #expect(await folder.certs("renew", "ca", "broker-1").status == .success)
+            #expect(try ["ca.pem", "broker-1.pem"].map(extensions) == before)
+            #expect(await folder.certs("issue", "bob").status == .success)
+            #expect(await folder.certs("revoke", "bob").status == .success)
+            for authority in ["old.crt", "ca.pem"] {
+                let verify = ["verify", "-x509_strict", "-CAfile", authority, "-CRLfile", "ca.crl", "-crl_check"]
+                for name in ["admin.pem", "broker-1.pem"] { #expect(try folder.openssl(verify + [name]).status == 0) }
+                for name in ["eve.pem", "bob.pem"] {
+                    #expect(try folder.openssl(verify + [name]).output.contains("certificate revoked"))
+                }
+            }
+        }
+    }
+
+    @Test("an authority that OpenSSL made signs with any type of key", arguments: ["rsa:2048", "ed25519"])
+    func foreignAuthority(type: String) async throws {
+        try await withFolder { folder in
+            let made = try folder.openssl(
+                ["req", "-x509", "-newkey", type, "-nodes", "-subj", "/O=Example/CN=root", "-keyout", "ca.key"]
+                    + ["-out", "ca.pem"])
+            try #require(made.status == 0, "\(made.output)")
+            for name in ["ann", "eve"] { #expect(await folder.certs("issue", name).status == .success) }
+            #expect(await folder.certs("revoke", "eve").status == .success)
+            let verify = ["verify", "-CAfile", "ca.pem", "-CRLfile", "ca.crl", "-crl_check"]
+            #expect(try folder.openssl(verify + ["ann.pem"]).status == 0)
+            #expect(try folder.openssl(verify + ["eve.pem"]).output.contains("certificate revoked"))
+        }
+    }
+
+    @Test(
+        "a damaged file is named, with what is wrong",
+        arguments: [
+            ("ca.pem", "ca.pem cannot be read: it holds no certificate"),
+            ("ca.key", "ca.key cannot be read: it holds no private key"),
+            ("ca.crl", "ca.crl cannot be read: it holds no revocation list"),
+        ])
+    func damaged(name: String, message: String) async throws {
+        try await withFolder { folder in
+            try "damaged".write(toFile: "\(folder.path)/\(name)", atomically: true, encoding: .utf8)
+            let run = await folder.certs("issue", "ann")
+            #expect(run.status == .failure && run.errors.contains(message), "\(run.errors)")
+        }
+    }
+
     @Test(
         "what cannot be a certificate is refused before anything is written",
         arguments: [

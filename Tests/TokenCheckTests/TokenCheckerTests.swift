@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterSecurity
-import FoundationEssentials
-import JWTKit
+import Cryptography
 import Primitives
 import Synchronization
 import Testing
+import Text
 import TokenCheck
 
 /// An identity provider with one key.
 private struct Provider {
-    let key = ES256PrivateKey()
+    let key = SigningKey()
     var keyID = "first"
 
     /// Its key set, with keys that nobody here can use around its own.
-    func keySet() throws -> [UInt8] {
-        let point = try #require(key.parameters)
+    func keySet() -> [UInt8] {
+        let point = (x: Base64.encodeURLSafe(key.point.x), y: Base64.encodeURLSafe(key.point.y))
         return Array(
             """
             {"keys": [
@@ -25,16 +25,11 @@ private struct Provider {
             """.utf8)
     }
 
-    func token(_ claims: String, header: String? = nil, by other: (any JWTAlgorithm)? = nil) async throws -> String {
+    func token(_ claims: String, header: String? = nil, by other: (([UInt8]) -> [UInt8])? = nil) -> String {
         let header = header ?? #"{"alg":"ES256","kid":"\#(keyID)"}"#
-        let signed = "\(base64URL(header.utf8)).\(base64URL(claims.utf8))"
-        let algorithm = try await JWTKeyCollection().add(ecdsa: key).getKey()
-        return try "\(signed).\(base64URL((other ?? algorithm).sign(Array(signed.utf8))))"
+        let signed = "\(Base64.encodeURLSafe(header.utf8)).\(Base64.encodeURLSafe(claims.utf8))"
+        return "\(signed).\(Base64.encodeURLSafe((other ?? key.sign)(Array(signed.utf8))))"
     }
-}
-
-private func base64URL(_ bytes: some Sequence<UInt8>) -> String {
-    Data(bytes).base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
 }
 
 private let now = Timestamp(1_800_000_000_000)
@@ -45,14 +40,14 @@ private let good = #"{"sub":"orders","iss":"https://id.example","aud":["kafka"],
 struct TokenCheckerTests {
     private let provider = Provider()
 
-    private func checker(_ rules: TokenRules = rules) throws -> TokenChecker {
-        let keys = try provider.keySet()
+    private func checker(_ rules: TokenRules = rules) -> TokenChecker {
+        let keys = provider.keySet()
         return TokenChecker(rules, refreshMilliseconds: 3_600_000, keys: { keys }, report: { Issue.record($0) })
     }
 
     /// What is said of a token; nil: it is good.
-    private func refusal(of token: String, _ rules: TokenRules = rules) async throws -> SaslRefusal? {
-        let checker = try self.checker(rules)
+    private func refusal(of token: String, _ rules: TokenRules = rules) async -> SaslRefusal? {
+        let checker = self.checker(rules)
         do throws(SaslRefusal) {
             _ = try await checker.check(token, at: now)
             return nil
@@ -87,57 +82,55 @@ struct TokenCheckerTests {
             (#""aud":"kafka","iss":"https://id.example","sub":"ANONYMOUS","exp":1800000100"#, .invalidToken),
             (#""aud":"kafka","iss":"https://id.example","sub":"*","exp":1800000100"#, .invalidToken),
         ] as [(String, SaslRefusal?)])
-    func claims(claims: String, reason: SaslRefusal?) async throws {
-        #expect(try await refusal(of: provider.token("{\(claims)}")) == reason)
+    func claims(claims: String, reason: SaslRefusal?) async {
+        #expect(await refusal(of: provider.token("{\(claims)}")) == reason)
     }
 
     @Test("another claim may name the user")
     func userClaim() async throws {
-        let token = try await provider.token(#"{"azp":"billing","sub":"x","exp":1800000100}"#)
+        let token = provider.token(#"{"azp":"billing","sub":"x","exp":1800000100}"#)
         #expect(try await checker(TokenRules(userClaim: "azp")).check(token, at: now).name == "billing")
     }
 
     @Test("a token cannot choose how it is checked: not at all, or with the public key as a secret")
-    func algorithms() async throws {
-        let secret = try await JWTKeyCollection().add(
-            hmac: HMACKey(from: provider.key.publicKey.pemRepresentation), digestAlgorithm: .sha256
-        ).getKey()
+    func algorithms() async {
+        let secret = { HashFunction.sha256.authenticationCode(of: $0, key: provider.key.publicPEM) }
         for algorithm in ["HS256", "none", "None", "RS256", "ES384"] {
             let header = #"{"alg":"\#(algorithm)","kid":"first"}"#
-            #expect(try await refusal(of: provider.token(good, header: header, by: secret)) == .wrongSignature)
-            #expect(try await refusal(of: provider.token(good, header: header)) == .wrongSignature)
+            #expect(await refusal(of: provider.token(good, header: header, by: secret)) == .wrongSignature)
+            #expect(await refusal(of: provider.token(good, header: header)) == .wrongSignature)
         }
-        let unsigned = try await provider.token(good, header: #"{"alg":"none"}"#).split(separator: ".").prefix(2)
-        #expect(try await refusal(of: unsigned.joined(separator: ".") + ".") == .wrongSignature)
+        let unsigned = provider.token(good, header: #"{"alg":"none"}"#).split(separator: ".").prefix(2)
+        #expect(await refusal(of: unsigned.joined(separator: ".") + ".") == .wrongSignature)
     }
 
     @Test("a changed token, one of a stranger and what is no token are refused")
-    func forgeries() async throws {
-        let token = try await provider.token(good)
+    func forgeries() async {
+        let token = provider.token(good)
         let parts = token.split(separator: ".")
-        let other = try await provider.token(good.replacing("orders", with: "admin")).split(separator: ".")
-        #expect(try await refusal(of: "\(parts[0]).\(other[1]).\(parts[2])") == .wrongSignature)
-        #expect(try await refusal(of: Provider().token(good)) == .wrongSignature)
-        #expect(try await refusal(of: Provider(keyID: "second").token(good)) == .unknownKey)
+        let other = provider.token(good.replacing("orders", with: "admin")).split(separator: ".")
+        #expect(await refusal(of: "\(parts[0]).\(other[1]).\(parts[2])") == .wrongSignature)
+        #expect(await refusal(of: Provider().token(good)) == .wrongSignature)
+        #expect(await refusal(of: Provider(keyID: "second").token(good)) == .unknownKey)
         for text in ["", "..", "a.b.c", "a.b", token + ".x", String(repeating: ".", count: 60_000)] {
-            #expect(try await refusal(of: text) == .invalidToken, "\(text.prefix(40))")
+            #expect(await refusal(of: text) == .invalidToken, "\(text.prefix(40))")
         }
         let deep = String(repeating: "[", count: 20_000)
         for header in [
             #"{"alg":"ES256","kid":1}"#, #"{"alg":"ES256","crit":["b64"],"b64":false}"#, #"{"kid":"first"}"#,
             #"{"alg":"ES256","x":\#(deep)"#,
         ] {
-            #expect(try await refusal(of: provider.token(good, header: header)) == .invalidToken)
+            #expect(await refusal(of: provider.token(good, header: header)) == .invalidToken)
         }
         // No integer holds it.
         let large = #"{"alg":"ES256","kid":"first","x":1e300}"#
-        #expect(try await refusal(of: provider.token(good, header: large)) == nil)
+        #expect(await refusal(of: provider.token(good, header: large)) == nil)
     }
 
     @Test("an unknown key has the set read again, but not more often than every five seconds")
     func newKeys() async throws {
         let next = Provider(keyID: "second")
-        let sets = [try provider.keySet(), try next.keySet()]
+        let sets = [provider.keySet(), next.keySet()]
         let readCount = Mutex(0)
         let checker = TokenChecker(
             rules, refreshMilliseconds: 3_600_000,
@@ -147,7 +140,7 @@ struct TokenCheckerTests {
                     return sets[min(count, 2) - 1]
                 }
             }, report: { Issue.record($0) })
-        let (old, new) = (try await provider.token(good), try await next.token(good))
+        let (old, new) = (provider.token(good), next.token(good))
         _ = try await checker.check(old, at: now)
         for milliseconds in [0, 1_000, 4_999] as [Int64] {
             await #expect(throws: SaslRefusal.unknownKey) {
@@ -165,7 +158,7 @@ struct TokenCheckerTests {
     @Test("keys that were read stay in use when they cannot be read again, and the fault is told")
     func unreadableKeys() async throws {
         struct Gone: Error {}
-        let keys = try provider.keySet()
+        let keys = provider.keySet()
         let readCount = Mutex(0)
         let faultCount = Mutex(0)
         let checker = TokenChecker(
@@ -178,7 +171,7 @@ struct TokenCheckerTests {
                 guard count == 1 else { throw Gone() }
                 return keys
             }, report: { _ in faultCount.withLock { $0 += 1 } })
-        let token = try await provider.token(good)
+        let token = provider.token(good)
         _ = try await checker.check(token, at: now)
         _ = try await checker.check(token, at: now.advanced(byMilliseconds: 1_000))
         #expect(faultCount.withLock { $0 } == 1)

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Certificates
 import Foundation
 import Primitives
-import SwiftASN1
-import X509
 
 /// A folder with an authority and the certificates that it issued: `ca.pem`, `ca.key`, `ca.crl`, and `NAME.pem` for
 /// each holder.
@@ -28,9 +27,7 @@ struct CertificateFolder {
     /// The certificates in a file: first that of the holder, then those above it.
     static func certificates(at path: String) throws -> [Certificate] {
         do {
-            let documents = try PEMDocument.parseMultiple(pemString: String(contentsOfFile: path, encoding: .utf8))
-            let certificates = try documents.filter { $0.discriminator == Certificate.defaultPEMDiscriminator }
-                .map { try Certificate(pemDocument: $0) }
+            let certificates = try Certificate.all(in: String(contentsOfFile: path, encoding: .utf8))
             guard !certificates.isEmpty else { throw Failure("it holds no certificate") }
             return certificates
         } catch {
@@ -74,9 +71,9 @@ struct CertificateFolder {
                 advice: ["Make an authority: myelin certs init --dir \(self.path)", "Or name its folder: --dir"])
         }
         do {
-            let key = try Certificate.PrivateKey(pemEncoded: String(contentsOfFile: keyPath, encoding: .utf8))
+            let key = try PrivateKey(pem: String(contentsOfFile: keyPath, encoding: .utf8))
             let certificates = try Self.certificates(at: certificatePath)
-            guard certificates[0].publicKey == key.publicKey else {
+            guard key.belongs(to: certificates[0]) else {
                 throw Failure("\(keyPath) is not the key of \(certificatePath)")
             }
             return CertificateAuthority(certificates: certificates, key: key)
@@ -87,7 +84,7 @@ struct CertificateFolder {
 
     /// Writes certificate, key and the list of revoked certificates.
     func save(_ authority: CertificateAuthority, at now: Date) throws {
-        try WholeFile.write(authority.key.serializeAsPEM().pemString + "\n", to: keyPath)
+        try WholeFile.write(authority.key.pem, to: keyPath)
         // Every client needs the authority's certificate, so it is world-readable.
         try WholeFile.write(authority.certificates.pem, to: certificatePath(Self.authorityName), mode: 0o644)
         try save(revocations(), signedBy: authority, at: now)
@@ -103,6 +100,7 @@ struct CertificateFolder {
     }
 
     func save(_ revocations: RevocationList, signedBy authority: CertificateAuthority, at now: Date) throws {
-        try WholeFile.write(revocations.pem(signedBy: authority, at: now), to: revocationPath, mode: 0o644)
+        let pem = try revocations.pem(signedBy: authority.certificate, key: authority.key, at: now.timestamp)
+        try WholeFile.write(pem, to: revocationPath, mode: 0o644)
     }
 }

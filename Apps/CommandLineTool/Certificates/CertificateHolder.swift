@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Certificates
 import ClusterSecurity
-import Foundation
-import SwiftASN1
+import Primitives
 import Transport
-import X509
 
 extension NodeName {
     /// The name as the URI in a certificate.
@@ -29,7 +28,7 @@ struct CertificateHolder: Equatable, Sendable {
 
     /// Whether `host` is a DNS name, maybe with `*` as its first part, or a numeric address.
     static func isHost(_ host: String) -> Bool {
-        if addressBytes(of: host) != nil { return true }
+        if NumericAddress.canonical(host) != nil { return true }
         var labels = host.split(separator: ".", omittingEmptySubsequences: false)
         if labels.count > 1, labels.first == "*" { labels.removeFirst() }
         return labels.allSatisfy { label in
@@ -46,40 +45,18 @@ struct CertificateHolder: Equatable, Sendable {
 extension CertificateHolder {
     /// What a certificate says about its holder; an authority of another tool may have issued it.
     init(_ certificate: Certificate) {
-        let commonName = certificate.subject.lazy.flatMap { $0 }.first { $0.type == .RDNAttributeType.commonName }
-        name = commonName.flatMap { String($0.value) } ?? "\(certificate.subject)"
-        let names = (try? certificate.extensions.subjectAlternativeNames).map { Array($0) } ?? []
-        hosts = names.compactMap { name in
+        name = certificate.subject.commonName ?? "\(certificate.subject)"
+        hosts = certificate.alternativeNames.compactMap { name in
             switch name {
-            case .dnsName(let host): host
-            case .ipAddress(let address): Self.addressText(of: address.bytes)
-            default: nil
+            case .dns(let host), .address(let host): host
+            case .uri: nil
             }
         }
-        node =
-            names.lazy.compactMap { name in
-                if case .uniformResourceIdentifier(let uri) = name { NodeName(uri: uri) } else { nil }
-            }.first
+        node = NodeName(certificate)
     }
 
-    var alternativeNames: [GeneralName] {
-        let hosts = hosts.map { host -> GeneralName in
-            Self.addressBytes(of: host).map { .ipAddress(ASN1OctetString(contentBytes: $0[...])) } ?? .dnsName(host)
-        }
-        return hosts + (node.map { [.uniformResourceIdentifier($0.uri)] } ?? [])
-    }
-
-    private static func addressBytes(of host: String) -> [UInt8]? {
-        var (v4, v6) = (in_addr(), in6_addr())
-        if inet_pton(AF_INET, host, &v4) == 1 { return withUnsafeBytes(of: v4) { Array($0) } }
-        if inet_pton(AF_INET6, host, &v6) == 1 { return withUnsafeBytes(of: v6) { Array($0) } }
-        return nil
-    }
-
-    private static func addressText(of bytes: ArraySlice<UInt8>) -> String? {
-        guard bytes.count == 4 || bytes.count == 16 else { return nil }
-        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-        inet_ntop(bytes.count == 4 ? AF_INET : AF_INET6, Array(bytes), &text, socklen_t(text.count))
-        return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    var alternativeNames: [AlternativeName] {
+        hosts.map { NumericAddress.canonical($0) == nil ? .dns($0) : .address($0) }
+            + (node.map { [.uri($0.uri)] } ?? [])
     }
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Certificates
 import ClusterSecurity
 import Foundation
 import Primitives
 import Transport
-import X509
 
 /// A certificate in a file.
 struct StoredCertificate {
@@ -17,11 +17,10 @@ struct StoredCertificate {
 
     /// `broker of cluster shop at b1.example.com, 10.0.0.1`, `client`.
     var purpose: String {
-        if case .isCertificateAuthority = try? certificate.extensions.basicConstraints { return "signs certificates" }
+        if certificate.isAuthority { return "signs certificates" }
         let hosts = holder.hosts.isEmpty ? "" : " at \(holder.hosts.joined(separator: ", "))"
         if let node = holder.node { return "\(node.role.rawValue) of cluster \(node.cluster)\(hosts)" }
-        let usage = (try? certificate.extensions.extendedKeyUsage).map { Array($0) } ?? []
-        return (usage.contains(.serverAuth) ? "server" : "client") + hosts
+        return (certificate.isForServers ? "server" : "client") + hosts
     }
 }
 
@@ -73,6 +72,11 @@ enum CertificateState: Equatable {
         case .revoked: Cell("revoked", .bad)
         }
     }
+}
+
+extension Certificate {
+    var notValidBefore: Date { Date(timeIntervalSince1970: Double(startsAt.rawValue) / 1_000) }
+    var notValidAfter: Date { Date(timeIntervalSince1970: Double(endsAt.rawValue) / 1_000) }
 }
 
 extension Date {

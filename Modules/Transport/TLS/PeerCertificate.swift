@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Certificates
 public import ClusterSecurity
 public import Primitives
 
@@ -14,6 +15,14 @@ public struct PeerCertificate: Hashable, Sendable {
     /// Name of the authority that signed it.
     public let issuer: String
     public let endsAt: Timestamp
+}
+
+extension PeerCertificate {
+    init(_ certificate: Certificate) {
+        self.init(
+            name: certificate.subject.description, node: NodeName(certificate), serialNumber: certificate.serialNumber,
+            issuer: certificate.issuer.description, endsAt: certificate.endsAt)
+    }
 }
 
 /// A process of a cluster, named by a certificate with the URI `myelin://CLUSTER/ROLE`.
@@ -35,5 +44,15 @@ public struct NodeName: Hashable, Sendable {
         guard parts.count == 2, !parts[0].isEmpty, let role = ClientIdentity.NodeRole(rawValue: String(parts[1]))
         else { return nil }
         self.init(cluster: String(parts[0]), role: role)
+    }
+
+    /// - Returns: nil for the certificate of a client.
+    package init?(_ certificate: Certificate) {
+        for case .uri(let uri) in certificate.alternativeNames {
+            guard let node = NodeName(uri: uri) else { continue }
+            self = node
+            return
+        }
+        return nil
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import COpenSSL
+internal import Certificates
 
 #if canImport(Glibc)
     import Glibc
@@ -48,7 +49,7 @@ internal import COpenSSL
             throw .keyOfAnother(keyPath: keyPath, certificatePath: path)
         }
         guard let own = unsafe SSL_CTX_get0_certificate(context) else { throw .noCertificate(path: path) }
-        certificate = unsafe PeerCertificate(own)
+        certificate = unsafe PeerCertificate(Certificate(sharing: own))
         let (start, end) = unsafe (X509_get0_notBefore(own), X509_get0_notAfter(own))
         guard unsafe X509_cmp_current_time(start) < 0, unsafe X509_cmp_current_time(end) > 0 else {
             throw .notValidNow(
@@ -102,7 +103,7 @@ internal import COpenSSL
 }
 
 /// The suites with forward secrecy and authenticated encryption, the fastest first, by OpenSSL's names.
-struct TLSCipherSuites {
+package struct TLSCipherSuites {
     private static let allOfCurrent = [
         "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256",
     ]
@@ -112,12 +113,12 @@ struct TLSCipherSuites {
     ]
 
     /// The suites for TLS 1.3 (`current`) and TLS 1.2 (`older`), joined by colons.
-    let current: String
-    let older: String
-    let versionMin: Int32
-    let versionMax: Int32
+    package let current: String
+    package let older: String
+    package let versionMin: Int32
+    package let versionMax: Int32
 
-    init(_ settings: TLSSettings) throws(TLSFault) {
+    package init(_ settings: TLSSettings) throws(TLSFault) {
         let asked = settings.cipherSuites
         for name in asked where !(Self.allOfCurrent + Self.allOfOlder).contains(name) {
             throw .unsoundCipherSuite(name)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import COpenSSL
+internal import Certificates
 internal import NIOCore
 
 /// One end of a TLS connection. It works on memory buffers, never blocks and has no socket.
@@ -165,7 +166,7 @@ internal import NIOCore
     /// Known after the handshake; nil when the peer showed none.
     var peerCertificate: PeerCertificate? {
         guard let certificate = unsafe SSL_get0_peer_certificate(session) else { return nil }
-        return unsafe PeerCertificate(certificate)
+        return unsafe PeerCertificate(Certificate(sharing: certificate))
     }
 
     /// Whether the peer's certificate, or one of an authority above it, is on a revocation list of `files`.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Certificates
 import ClusterSecurity
 import Foundation
 import Primitives
 import Transport
-import X509
 
 /// Certificates in plain words: one with all that is known of it, several in a table.
 struct CertificateReport: Report {
@@ -50,7 +50,5 @@ extension StoredCertificate {
         return facts
     }
 
-    private var serialNumber: String {
-        certificate.serialNumber.bytes.map { hexadecimal(UInt64($0), digits: 2) }.joined()
-    }
+    private var serialNumber: String { certificate.serialNumber.lowercased() }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Certificates
 import Foundation
 
 struct CertsRenew: ParsableCommand, ToolCommand {
@@ -81,7 +82,7 @@ struct CertsRevoke: ParsableCommand, ToolCommand {
         var revocations = try folder.revocations()
         for name in names {
             let certificate = try folder.certificate(name).certificate
-            if !revocations.contains(certificate) { try revocations.add(certificate, at: now) }
+            if !revocations.contains(certificate) { try revocations.add(certificate, at: now.timestamp) }
         }
         try folder.save(revocations, signedBy: folder.authority(), at: now)
         try context.show(
