@@ -2,6 +2,7 @@
 
 public import AdminClient
 internal import AdminProtocol
+public import HTTPCalls
 internal import Primitives
 internal import SchemaRegistry
 public import Text

@@ -108,31 +108,16 @@ final class NameResolver: Resolver, Sendable {
     private let name: String
     private let lookups: NameLookups
     private let found: EventLoopPromise<[SocketAddress]>
-    private let allows: @Sendable (_ address: String) -> Bool
 
-    /// - Parameters:
-    ///   - eventLoop: The loop of the connection attempt.
-    ///   - allows: Whether the attempt may use a numeric address. If it may use none of the name's addresses, it fails
-    ///     with `.forbiddenAddress`.
-    init(
-        _ name: String, _ lookups: NameLookups, on eventLoop: any EventLoop,
-        allows: @escaping @Sendable (_ address: String) -> Bool = { _ in true }
-    ) {
-        self.allows = allows
+    /// - Parameter eventLoop: The loop of the connection attempt.
+    init(_ name: String, _ lookups: NameLookups, on eventLoop: any EventLoop) {
         self.name = name
         self.lookups = lookups
         found = eventLoop.makePromise(of: [SocketAddress].self)
     }
 
     /// Callable from anywhere.
-    func complete(_ result: Result<[SocketAddress], any Error>) {
-        found.completeWith(
-            result.flatMap { addresses in
-                let allowed = addresses.filter { allows($0.ipAddress ?? "") }
-                return allowed.isEmpty && !addresses.isEmpty
-                    ? .failure(HTTPClientFault.forbiddenAddress) : .success(allowed)
-            })
-    }
+    func complete(_ result: Result<[SocketAddress], any Error>) { found.completeWith(result) }
 
     /// NIO asks for these first, and once.
     func initiateAAAAQuery(host: String, port: Int) -> EventLoopFuture<[SocketAddress]> {

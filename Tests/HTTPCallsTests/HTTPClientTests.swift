@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import HTTPCalls
 import Testing
 import Transport
 
@@ -39,7 +40,9 @@ struct HTTPClientTests {
         }
         client.milliseconds = 10_000
         client.allows = { $0 != "127.0.0.1" && $0 != "::1" }
-        await #expect(throws: (any Error).self) { try await client.read(try #require(HTTPLocation(address))) }
+        await #expect(throws: HTTPClientFault.forbiddenAddress) {
+            try await client.read(try #require(HTTPLocation(address)))
+        }
         await listener.shutDown()
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Transport
+
 /// The parts of an `http` or `https` URL that a request needs.
 public struct HTTPLocation: Hashable, Sendable, CustomStringConvertible {
     public let usesTLS: Bool

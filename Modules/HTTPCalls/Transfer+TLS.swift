@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import CCurl
+internal import COpenSSL
+internal import Glibc
+internal import Primitives
+internal import Transport
+
+extension Transfer {
+    /// Gives the transfer the authorities, the certificate and the cipher suites of `settings`. libcurl reads the files
+    /// for each new connection, and reuses a connection only for a transfer that names the same files.
+    func secure(with settings: TLSSettings) throws(TLSFault) {
+        let suites = try TLSCipherSuites(settings)
+        let least = suites.versionMin == TLS1_3_VERSION ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2
+        let most = suites.versionMax == TLS1_3_VERSION ? CURL_SSLVERSION_MAX_TLSv1_3 : CURL_SSLVERSION_MAX_TLSv1_2
+        set(CURLOPT_SSLVERSION, least | most)
+        set(CURLOPT_TLS13_CIPHERS, suites.current)
+        set(CURLOPT_SSL_CIPHER_LIST, suites.older)
+        // As on Myelin's other connections, a chain must end at a root, and each connection verifies it anew.
+        set(CURLOPT_SSL_OPTIONS, Int(CURLSSLOPT_NO_PARTIALCHAIN))
+        set(CURLOPT_SSL_SESSIONID_CACHE, 0)
+        set(CURLOPT_CA_CACHE_TIMEOUT, 0)
+        let authorities = settings.trustPath.map { (file: $0, folder: nil) } ?? Self.systemAuthorities
+        set(CURLOPT_CAINFO, authorities.file)
+        set(CURLOPT_CAPATH, authorities.folder)
+        set(CURLOPT_CRLFILE, settings.revocationPath)
+        set(CURLOPT_SSLCERT, settings.certificatePath)
+        set(CURLOPT_SSLKEY, settings.keyPath)
+        // Without any password OpenSSL would ask for one at the terminal.
+        set(CURLOPT_KEYPASSWD, settings.keyPassword ?? "")
+    }
+
+    /// Where OpenSSL looks for the system's authorities. libcurl's own defaults ignore OpenSSL's two variables.
+    private static var systemAuthorities: (file: String?, folder: String?) {
+        let file = unsafe String(cString: UnsafePointer(getenv("SSL_CERT_FILE")) ?? X509_get_default_cert_file())
+        let folder = unsafe String(cString: UnsafePointer(getenv("SSL_CERT_DIR")) ?? X509_get_default_cert_dir())
+        return (unsafe access(file, R_OK) == 0 ? file : nil, folder.isEmpty ? nil : folder)
+    }
+
+    /// A failure of TLS in the words that Myelin's other connections use for it; nil for any other result.
+    ///
+    /// - Parameter text: libcurl's message for `code`.
+    func tlsFault(_ code: CURLcode, _ text: String) -> TLSFault? {
+        // libcurl quotes OpenSSL as `error:0A00010B:SSL routines::wrong version number`, maybe followed by `, errno 0`.
+        if code != CURLE_OK, let quote = text.firstRange(of: "SSL routines::") {
+            let reason = String(text[quote.upperBound...].prefix { $0 != "," })
+            return .peer(reason == "wrong version number" ? "the other end does not use TLS" : reason)
+        }
+        switch code {
+        case CURLE_PEER_FAILED_VERIFICATION:
+            var verdict = unsafe myelin_curl_get_number(handle, CURLINFO_SSL_VERIFYRESULT)
+            // libcurl compares the names itself, so OpenSSL has no verdict on them.
+            if verdict == X509_V_OK || verdict == X509_V_ERR_UNSPECIFIED {
+                let isNumeric = NumericAddress.canonical(server.host) != nil
+                verdict = Int(isNumeric ? X509_V_ERR_IP_ADDRESS_MISMATCH : X509_V_ERR_HOSTNAME_MISMATCH)
+            }
+            return .peer(unsafe String(cString: X509_verify_cert_error_string(verdict)))
+        case CURLE_SSL_CONNECT_ERROR, CURLE_SSL_CERTPROBLEM, CURLE_SSL_CIPHER, CURLE_SSL_CACERT_BADFILE,
+            CURLE_SSL_CRL_BADFILE:
+            return .peer(text)
+        default: return nil
+        }
+    }
+}
