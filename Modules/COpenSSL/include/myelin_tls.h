@@ -2,8 +2,7 @@
 #ifndef MYELIN_TLS_H
 #define MYELIN_TLS_H
 
-// The system's OpenSSL 3, imported only by `Transport`. Below are wrappers for macros that Swift cannot call, and a
-// custom BIO.
+// The system's OpenSSL 3. Below are wrappers for macros that Swift cannot call, and a custom BIO.
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
