@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import HTTPCalls
 import Primitives
 import RegistryClient
 import SchemaRegistry

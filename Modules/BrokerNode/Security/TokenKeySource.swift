@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import Transport
+internal import HTTPCalls
 
 /// The location of the keys that verify tokens (`sasl.oauthbearer.jwks.endpoint.url`). Clients cannot influence it.
 enum TokenKeySource {

@@ -2,6 +2,7 @@
 
 internal import Cryptography
 internal import FoundationEssentials
+internal import HTTPCalls
 internal import Primitives
 internal import Tenancy
 internal import Text

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import HTTPCalls
 import Transport
 
 /// Requests to a portal in the name of one account.

@@ -3,6 +3,7 @@
 import AdminClient
 import ArgumentParser
 import Foundation
+import HTTPCalls
 import Primitives
 import RegistryClient
 import SchemaRegistry
