@@ -57,13 +57,13 @@ package final class Membership {
     private var isMeasuring = false
     /// The total over all shards at the last measurement.
     private var closedSegmentCount = 0
-    private let pacer: MovePacer
+    private let rateSharing: RateSharing
 
     package init(shard: BrokerShard, registration: RegisterBroker) {
         self.shard = shard
         base = registration
         health = DiskHealth(shard: shard)
-        pacer = MovePacer(shard: shard)
+        rateSharing = RateSharing(shard: shard)
     }
 
     /// Registers the broker. `done` is called when it may lead partitions, or has been refused for good.
@@ -137,7 +137,7 @@ package final class Membership {
             }
             tick()
             measureLoads()
-            pacer.begin()
+            rateSharing.begin()
         }
         sendHeartbeat()
     }

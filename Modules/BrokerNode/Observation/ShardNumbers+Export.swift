@@ -18,6 +18,10 @@ extension ShardNumbers {
         addThrottles(to: &set)
         addDisk(to: &set, dataDirectory)
         replication.add(to: &set)
+        if let moveRate {
+            set.add(Int64(moveRate), to: MetricCatalogue.moveRate)
+            set.add(0, to: MetricCatalogue.moveSlowdowns)
+        }
         partitions.map(\.status).add(to: &set)
         for group in groups { group.add(to: &set) }
         for coordinator in transactions { coordinator.add(to: &set) }

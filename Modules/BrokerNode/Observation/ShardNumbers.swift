@@ -3,6 +3,7 @@
 internal import Groups
 internal import Metadata
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 internal import Transactions
 internal import Transport
@@ -24,6 +25,8 @@ struct ShardNumbers: Sendable {
     /// The size of the stray folders. Only the controller's shard counts them.
     let strayByteCount: Int64
     let replication: ReplicationCounters
+    /// In bytes per second. Only the controller's shard reports it.
+    let moveRate: Int?
     /// Present on the shard that looks after compaction.
     let cleaner: CleanerNumbers?
     let tenants: [TenantNumbers]
@@ -159,7 +162,7 @@ extension BrokerShard {
             topicCount: image.topicCount, imageOffset: imageOffset,
             directory: directory, freeByteCount: try? disk.freeByteCount(),
             strayByteCount: strays.values.reduce(0, +),
-            replication: replicator.metrics,
+            replication: replicator.metrics, moveRate: index == Self.controllerShard ? configs.settings.moveRate : nil,
             cleaner: cleaner.map { CleanerNumbers(counts: $0.counts, uncleanable: $0.schedule.uncleanable) },
             tenants: tenantNumbers)
     }

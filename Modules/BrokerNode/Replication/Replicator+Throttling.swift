@@ -6,13 +6,18 @@ internal import Replication
 internal import Settings
 internal import StorageEngine
 
-/// The rate limit that applies to copying to a follower. An operator's throttle replaces the pace of moves.
+/// The rate limit that applies to copying to a follower. An operator's throttle replaces the rate of moves.
 enum CopyBound {
     case none
     /// The operator's throttle: `leader.replication.throttled.rate` and `follower.replication.throttled.rate`.
     case ordered
-    /// The automatic pace for replicas that a partition move adds.
+    /// The rate for replicas that a partition move adds.
     case move
+}
+
+extension BrokerSettings {
+    /// The bytes per second that a broker copies for moves.
+    var moveRate: Int { min(self[.moveRateMin], self[.moveRateMax]) }
 }
 
 // MARK: Sending
@@ -42,16 +47,16 @@ extension Replicator {
         switch bound {
         case .none: return .max
         case .ordered:
-            metrics.orderedStepCount += 1
+            activity.isThrottled = true
             refreshRates(for: broker, at: now)
             allowed = min(quota.allowance(at: now), broker.quota.allowance(at: now))
             next = max(quota.nextAllowance, broker.quota.nextAllowance)
         case .move:
-            refreshPace(at: now)
+            activity.isMoving = true
+            refreshMoveRate(at: now)
             grantGrowth(of: partition, for: broker, at: now)
             allowed = max(moveQuota.allowance(at: now), tail(of: partition, for: broker))
             next = moveQuota.nextAllowance
-            if allowed == 0 { metrics.moveHeldBackCount += 1 }
         }
         guard allowed == 0 else { return allowed }
         noteThrottled(broker, until: next, at: now)
@@ -104,28 +109,24 @@ extension Replicator {
     /// Updates the quotas to this shard's share of the throttle rates, which apply to the whole broker.
     private func refreshRates(for broker: FollowingBroker, at now: Instant) {
         let settings = shard.configs.settings
-        let sharers = orderedSharers ?? shard.node.shardCount
-        quota.change(bytesPerSecond: share(of: settings[.leaderThrottledRate], among: sharers), at: now)
-        broker.quota.change(bytesPerSecond: share(of: settings[.followerThrottledRate], among: sharers), at: now)
+        quota.change(bytesPerSecond: share(of: settings[.leaderThrottledRate], among: orderedSharers), at: now)
+        broker.quota.change(bytesPerSecond: share(of: settings[.followerThrottledRate], among: orderedSharers), at: now)
     }
 
-    private func refreshPace(at now: Instant) {
-        let settings = shard.configs.settings
-        let rate = min(
-            moveRate ?? share(of: settings[.moveRateMin], among: shard.node.shardCount) ?? .max,
-            Int64(settings[.moveRateMax]))
+    private func refreshMoveRate(at now: Instant) {
+        let rate = share(of: shard.configs.settings.moveRate, among: moveSharers)
         moveQuota.change(bytesPerSecond: rate, at: now)
         arrivalQuota.change(bytesPerSecond: rate, at: now)
     }
 
-    /// Whether moves have used up their quota and are waiting for it to refill.
-    func isHeldBack(at now: Instant) -> Bool {
-        max(moveQuota.nextAllowance, arrivalQuota.nextAllowance) > now
-    }
-
-    /// Whether replication under an operator's throttle is waiting for its quota to refill.
-    func owesOrdered(at now: Instant) -> Bool {
-        quota.nextAllowance > now || brokers.values.contains { $0.quota.nextAllowance > now }
+    /// What this shard has copied under since the last call. A quota that still pays for a large batch counts too.
+    func takeActivity() -> CopyActivity {
+        let now = shard.now
+        defer { activity = CopyActivity() }
+        return CopyActivity(
+            isMoving: activity.isMoving || max(moveQuota.nextAllowance, arrivalQuota.nextAllowance) > now,
+            isThrottled: activity.isThrottled || quota.nextAllowance > now
+                || brokers.values.contains { $0.quota.nextAllowance > now })
     }
 
     private func share(of rate: Int, among sharers: Int) -> Int64? {
@@ -137,21 +138,15 @@ extension Replicator {
 
 extension Replicator {
     /// Wraps the reply to a leader's append. For a replica that a move is adding here, the reply is delayed to match
-    /// the pace, which keeps the leader from sending more. For an in-sync replica, the latency of the reply is
-    /// recorded.
+    /// the rate of moves, which keeps the leader from sending more.
     func answering(
         _ append: ReceivedAppend, in partition: Partition, _ reply: @escaping (AppendAnswer) -> Void
     ) -> (AppendAnswer) -> Void {
         guard let image = shard.image.catalog.partition(partition.id) else { return reply }
-        let start = shard.now
         let node = shard.node.id
         if image.inSyncReplicas.contains(node) {
             arrivals[partition.id] = nil
-            guard !append.batches.isEmpty else { return reply }
-            return { [unowned self] answer in
-                metrics.leaderWaits.add(nanoseconds: shard.now.nanoseconds - start.nanoseconds)
-                reply(answer)
-            }
+            return reply
         }
         guard image.addingReplicas.contains(node), !isOrdered(partition, from: image.leader, to: node) else {
             return reply
@@ -176,7 +171,8 @@ extension Replicator {
         let growth = max(0, append.header.highWatermark.distance(from: arrival.highWatermark))
         arrival.highWatermark = max(arrival.highWatermark, append.header.highWatermark)
         arrivals[partition] = arrival
-        refreshPace(at: now)
+        refreshMoveRate(at: now)
+        if byteCount > 0 { activity.isMoving = true }
         arrivalQuota.spend(byteCount, at: now)
         arrivalQuota.grant(growth.multipliedReportingOverflow(by: arrival.recordByteCount).partialValue, at: now)
     }
@@ -184,10 +180,10 @@ extension Replicator {
     /// Calls `reply` once the quota covers the bytes that have arrived.
     private func hold(_ reply: @escaping () -> Void) {
         let now = shard.now
-        refreshPace(at: now)
+        refreshMoveRate(at: now)
         guard arrivalQuota.allowance(at: now) == 0 else { return reply() }
-        metrics.moveHeldBackCount += 1
-        // Check again early, because the rate may rise and new writes to the partition add to the quota.
+        activity.isMoving = true
+        // Check again early, because the share may rise and new writes to the partition add to the quota.
         let due = min(arrivalQuota.nextAllowance, now.advanced(byMilliseconds: Self.holdMilliseconds))
         shard.schedule(at: due) { [unowned self] in hold(reply) }
     }

@@ -93,15 +93,6 @@ struct ReplicationCounters: Sendable {
     /// Record bytes copied to replicas that moves add.
     var moveSentByteCount: UInt64 = 0
     var moveReceivedByteCount: UInt64 = 0
-    /// Times that there was more to copy for moves than the pace allowed.
-    var moveHeldBackCount: UInt64 = 0
-    /// The number of sends and waits under an operator's throttle.
-    var orderedStepCount: UInt64 = 0
-    /// How long leaders waited for this broker's answers as an in-sync follower.
-    var leaderWaits = Waits()
-    /// The broker's move rate in bytes per second. Set only on the shard that sets the pace.
-    var moveRate: Int64?
-    var moveSlowdownCount: UInt64 = 0
 
     mutating func inSyncChanged(from old: Int, to new: Int) {
         if new < old { inSyncShrinkCount += 1 }
@@ -125,7 +116,7 @@ package final class Replicator {
     /// The most unanswered catch-up bytes to one broker. The follower may delay its answers to protect its clients, so
     /// half of the stream's credit (`RPCLimits.streamCredit`) must stay free for in-sync replication.
     static let copyingByteCountMax = 512 << 10
-    /// The interval between checks of whether an answer that the pace of moves delays may be sent.
+    /// The interval between checks of whether an answer that the rate of moves delays may be sent.
     static let holdMilliseconds: Int64 = 50
     static let pauseMillisecondsMin: Int64 = 50
     static let pauseMillisecondsMax: Int64 = 1_000
@@ -144,10 +135,10 @@ package final class Replicator {
         bytesPerSecond: nil, bucketMilliseconds: 125, grain: copyFrameByteCountMax, at: Instant(nanoseconds: 0))
     /// Paces what this shard receives for replicas that moves are adding here.
     var arrivalQuota = ReplicationQuota(bytesPerSecond: nil, bucketMilliseconds: 125, at: Instant(nanoseconds: 0))
-    /// The bytes per second that this shard may copy for moves. Nil until `MovePacer` sets it.
-    var moveRate: Int64?
-    /// The number of shards that share the operator's throttle rates. Nil until `MovePacer` sets it.
-    var orderedSharers: Int?
+    /// The numbers of shards that share the rate of moves and the operator's throttles. `RateSharing` sets them.
+    var moveSharers: Int
+    var orderedSharers: Int
+    var activity = CopyActivity()
     /// Partitions that move here.
     var arrivals: [PartitionID: MoveArrival] = [:]
     package var links: (any ReplicaLinks)?
@@ -162,7 +153,10 @@ package final class Replicator {
     var proposing: [PartitionID: Partition] = [:]
     var metrics = ReplicationCounters()
 
-    init(shard: BrokerShard) { self.shard = shard }
+    init(shard: BrokerShard) {
+        self.shard = shard
+        (moveSharers, orderedSharers) = (shard.node.shardCount, shard.node.shardCount)
+    }
 
     // MARK: Led partitions
 
