@@ -1,37 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import AdminFrontEnd
+internal import KafkaFrontEnd
 public import NodeRuntime
 public import Primitives
 public import Settings
-public import StorageEngine
+public import Shard
+internal import StorageEngine
 public import Transport
-
-/// Why a node did not start. The description is one sentence that says what to do.
-public enum StartFailure: Error, CustomStringConvertible {
-    case folderUnusable(path: String, DiskFault)
-    case folderInUse(path: String, processID: Int32?)
-    case folderRefused(path: String, DataFolderRefusal)
-    case metadataUnreadable(String)
-    case registrationRefused(String)
-    case listener(ListenerFault)
-    case invalidListeners(String)
-    case tls(listener: String, TLSFault)
-
-    public var description: String {
-        switch self {
-        case .folderUnusable(let path, let fault):
-            "the data folder \(path) cannot be used: \(fault.operation) of \(fault.target) failed with error \(fault.errno)"
-        case .folderInUse(let path, let process):
-            "the data folder \(path) is in use by \(process.map { "process \($0)" } ?? "another process"): stop it, or use another folder"
-        case .folderRefused(_, let refusal): refusal.description
-        case .metadataUnreadable(let reason): "the metadata log cannot be read: \(reason)"
-        case .registrationRefused(let reason): "the broker could not be registered: \(reason)"
-        case .listener(let fault): fault.description
-        case .invalidListeners(let reason): "listeners: \(reason)"
-        case .tls(let listener, let fault): "TLS of listener \(listener): \(fault)"
-        }
-    }
-}
 
 /// A running broker: its shards on their event loops, its Kafka listeners and its data folder. A standalone node also
 /// runs its own controller.
@@ -46,10 +22,11 @@ public final class BrokerNode: Sendable {
     /// The disk I/O mechanism in use, and why it was chosen.
     public let diskMechanism: String
     let observer: NodeObserver
+    let httpLogins = RecentLogins()
 
     private init(
         shards: ShardSet, identity: BrokerIdentity, log: EventLog, lock: DirectoryLock, listeners: [FrameListener],
-        scrubber: Scrubber, diskMechanism: String
+        scrubber: Scrubber, clientMetrics: ClientMetricsBoard, diskMechanism: String
     ) {
         self.shards = shards
         self.identity = identity
@@ -59,7 +36,8 @@ public final class BrokerNode: Sendable {
         self.scrubber = scrubber
         self.diskMechanism = diskMechanism
         observer = NodeObserver(
-            shards: shards, identity: identity, listeners: listeners, scrubber: scrubber, diskMechanism: diskMechanism)
+            shards: shards, identity: identity, listeners: listeners, scrubber: scrubber, clientMetrics: clientMetrics,
+            diskMechanism: diskMechanism)
     }
 
     public var clusterID: String { identity.clusterID }
@@ -68,6 +46,15 @@ public final class BrokerNode: Sendable {
     public var kafkaAddress: NetworkAddress { listeners[0].address }
     /// The addresses of all listeners, in the order of the setting.
     public var kafkaAddresses: [NetworkAddress] { listeners.map(\.address) }
+
+    /// Asks every loop for a sign of life, for at most one second.
+    public func health() async -> NodeHealth { await shards.health() }
+
+    /// Checks everything that clients need, within one second. This includes a test write to the data folder.
+    public func readiness() async -> NodeReadiness { await shards.readiness() }
+
+    /// Lets the broker validate records against `registry` and pass it the requests that come over RPC.
+    public func attach(_ registry: any SchemaRegistryPort) { identity.registry.port = registry }
 
     // MARK: Start
 
@@ -83,14 +70,12 @@ public final class BrokerNode: Sendable {
     ) async throws -> BrokerNode {
         let start = try await NodeStart(settings: settings, dataDirectory: dataDirectory, group: group, log: log)
         let shards = try await start.makeShards()
+        let kafka = try await start.serveKafka(on: shards)
         try await start.openController(shards)
         try await start.openPartitions(shards)
         let listeners = try await start.reservePorts(shards)
         do {
-            try await shards.run(on: BrokerShard.controllerShard) { shard in
-                shard.listener = listeners[0]
-                shard.limitAddresses()
-            }
+            try await shards.run(on: BrokerShard.controllerShard) { $0.kafka.limitAddresses(of: listeners[0]) }
             try await start.beginMembership(shards, at: listeners.map(\.address))
             if start.isOwnCluster { for listener in listeners { try await listener.open() } }
         } catch {
@@ -101,7 +86,7 @@ public final class BrokerNode: Sendable {
             shards, settings: settings, disk: try NodeStart.disk(dataDirectory, settings), log: log)
         return BrokerNode(
             shards: shards, identity: start.identity, log: log, lock: start.lock, listeners: listeners,
-            scrubber: scrubber, diskMechanism: start.diskMechanism)
+            scrubber: scrubber, clientMetrics: kafka.clientMetrics, diskMechanism: start.diskMechanism)
     }
 
     /// Registers this broker and its RPC address with the cluster. From then on it leads partitions and serves clients.
@@ -117,7 +102,9 @@ public final class BrokerNode: Sendable {
         rpc address: NetworkAddress, registrationRefused: @escaping @Sendable (StartFailure) -> Void = { _ in }
     ) async throws {
         try await shards.run(on: BrokerShard.controllerShard) { shard in
-            shard.membership?.registrationRefused = { registrationRefused(.registrationRefused($0.description)) }
+            shard.duties?.membership?.registrationRefused = {
+                registrationRefused(.registrationRefused($0.description))
+            }
         }
         let host = advertisedRPCAddress(of: address).host
         try await shards.join(rpc: RPCEndpoint(host: host, port: UInt16(address.port)))
@@ -137,7 +124,7 @@ public final class BrokerNode: Sendable {
             shards.loops[home].execute { [shards] in
                 let shard = shards[home]
                 let milliseconds = Int64(shard.node.settings[.controlledShutdownTimeoutMilliseconds])
-                guard let membership = shard.membership else { return done.resume() }
+                guard let membership = shard.duties?.membership else { return done.resume() }
                 // Flush the audit log first, because this broker may lead the partition that it goes to.
                 shard.endAudit { membership.leave(withinMilliseconds: milliseconds) { done.resume() } }
             }
@@ -156,7 +143,7 @@ public final class BrokerNode: Sendable {
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { [shards] in shards[home].endUsage { done.resume() } }
         }
-        if let worker = try? await shards.run(on: home, { $0.cleaner?.worker }) { await worker.stop() }
+        await shards.stopCleaner()
         var isClean = true
         for index in shards.loops.indices.reversed() {
             isClean = ((try? await shards.run(on: index) { $0.close() }) ?? false) && isClean

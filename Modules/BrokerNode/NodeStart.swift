@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminFrontEnd
 internal import ClusterControl
 internal import ControllerNode
+internal import KafkaFrontEnd
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
 internal import Settings
+internal import Shard
 internal import StorageEngine
 internal import Telemetry
 internal import Transport
@@ -67,7 +70,7 @@ struct NodeStart: Sendable {
             hasAdvertisedListeners: settings[.advertisedListeners] != nil, settings: settings,
             startedAt: group.loops[0].wallClock, stoppedInOrder: previousEpoch != nil,
             descriptorCountMax: DescriptorLimit.current)
-        limits = BrokerLimits(settings, shardCount: group.loops.count)
+        limits = BrokerLimits(settings)
     }
 
     private static func lock(_ path: String) throws -> DirectoryLock {
@@ -92,33 +95,21 @@ struct NodeStart: Sendable {
     func makeShards() async throws -> ShardSet {
         let shards = ShardSet(loops: group.loops)
         var entropy = Entropy.fromSystem()
-        for loop in group.loops {
+        for _ in group.loops {
             let disk = try Self.disk(identity.dataDirectory, settings)
-            let shard = BrokerShard(
-                index: loop.index, node: identity, limits: limits, disk: disk,
-                driver: LoopDriver(loop: loop, shards: shards), entropy: entropy.split(), secrets: .fromSystem(),
-                logger: log)
-            shards.add(shard)
+            shards.addShard(of: identity, limits: limits, disk: disk, entropy: entropy.split(), logger: log)
         }
-        let logins = LoginWorker(shards: shards, settings: settings, log: log)
-        for loop in group.loops {
-            let index = loop.index
-            let descriptor = try await shards.run(on: index) { [identity] shard in
-                shards.loops[index].onRoundEnd { shards[index].endRound() }
-                let hello = Hello.node(identity.id, role: .broker, clusterID: identity.clusterID, wants: .broker)
-                shard.logins = logins
-                shard.schemaAdmission = SchemaAdmission(shard: shard, shards: shards)
-                shard.peerCalls = PeerCalls(loop: shards.loops[index], hello: hello)
-                shard.replicator.links = RPCReplicaLinks(loop: shards.loops[index], hello: hello) { event in
-                    shards[index].replicator.happened(event)
-                }
-                shard.repairer.reader = RPCReplicaReader(loop: shards.loops[index], hello: hello)
-                return shard.disk.completionDescriptor
-            }
-            guard let descriptor else { continue }
-            try await loop.watch(descriptor: descriptor) { shards[index].diskCompleted() }
-        }
+        try await shards.start()
         return shards
+    }
+
+    /// Gives each shard its Kafka front end.
+    func serveKafka(on shards: ShardSet) async throws -> KafkaService.Shared {
+        let shared = KafkaService.Shared(logins: LoginWorker(shards: shards, settings: settings, log: log))
+        for index in shards.loops.indices {
+            try await shards.run(on: index) { KafkaService.serve(on: $0, shared: shared) }
+        }
+        return shared
     }
 
     /// Opens the local controller or connects to the remote ones, and subscribes every shard to the metadata.
@@ -126,7 +117,7 @@ struct NodeStart: Sendable {
         guard let controllerConnection else { return try await openOwnController(shards) }
         try await shards.run(on: BrokerShard.controllerShard) { shard in
             let client = controllerConnection.client
-            shard.controllerPort = client
+            shard.duties?.controllerPort = client
             client.subscribe { [unowned shard] publication in shard.distribute(publication) }
         }
     }
@@ -144,31 +135,32 @@ struct NodeStart: Sendable {
             } catch {
                 throw StartFailure.metadataUnreadable("\(error)")
             }
-            shard.controller = controller
-            shard.controllerPort = controller
+            shard.duties?.controller = controller
+            shard.duties?.controllerPort = controller
             controller.subscribe { [unowned shard] publication in shard.distribute(publication) }
             return disk.completionDescriptor
         }
         guard let descriptor else { return }
-        try await shards.loops[home].watch(descriptor: descriptor) { shards[home].controllerDiskCompleted() }
+        try await shards.loops[home].watch(descriptor: descriptor) {
+            let shard = shards[home]
+            shard.duties?.controller?.turn(at: shard.wallClock, now: shard.now)
+        }
     }
 
     /// Opens the partitions that the metadata assigns to each shard, and starts the log cleaner.
     func openPartitions(_ shards: ShardSet) async throws {
         let home = BrokerShard.controllerShard
-        try await shards.run(on: home) { try $0.openDirectory() }
+        try await shards.run(on: home) { shard in
+            do throws(DiskFault) {
+                try shard.openDirectory()
+            } catch {
+                throw StartFailure.folderUnusable(path: shard.node.dataDirectory, error)
+            }
+        }
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
             shards.loops[home].execute { shards[home].openPartitions { done.resume() } }
         }
-        guard settings[.cleanerEnabled] else { return }
-        let worker = CleanerWorker(
-            shards: shards, dataDirectory: identity.dataDirectory,
-            bytesPerSecondMax: settings[.cleanerBytesPerSecondMax])
-        try await shards.run(on: home) { shard in
-            let cleaner = Cleaner(shard: shard, worker: worker)
-            shard.cleaner = cleaner
-            cleaner.start()
-        }
+        if settings[.cleanerEnabled] { try await shards.startCleaner() }
     }
 
     /// Reserves the port of each listener. The kernel refuses clients there until the listener is opened.
@@ -242,7 +234,7 @@ struct NodeStart: Sendable {
             id: identity.id, incarnation: identity.incarnation, listeners: advertised, rack: identity.rack,
             cluster: folder.clusterID, directory: folder.directory, previousEpoch: previousEpoch)
         try await shards.run(on: BrokerShard.controllerShard) { shard in
-            shard.membership = Membership(shard: shard, registration: registration)
+            shard.duties?.membership = Membership(shard: shard, registration: registration)
         }
         if isOwnCluster { try await shards.join(rpc: nil) }
     }
@@ -254,7 +246,7 @@ extension ShardSet {
         try await withCheckedThrowingContinuation { (done: CheckedContinuation<Void, any Error>) in
             loops[BrokerShard.controllerShard].execute {
                 let shard = self[BrokerShard.controllerShard]
-                guard let membership = shard.membership else {
+                guard let membership = shard.duties?.membership else {
                     preconditionFailure("joining before the node has started")
                 }
                 membership.join(rpc: rpc) { result in

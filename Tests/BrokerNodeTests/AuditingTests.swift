@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterControl
 import ClusterSecurity
 import Foundation
@@ -9,6 +8,7 @@ import Metadata
 import Primitives
 import RecordBatch
 import Settings
+import Shard
 import StorageEngine
 import Testing
 

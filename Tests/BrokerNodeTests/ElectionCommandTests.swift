@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterControl
 import Primitives
+import Shard
 import Testing
 
 @Suite("electing leaders of many partitions")

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import KafkaFrontEnd
 import Primitives
+import Shard
 import Testing
 
 @Suite("fetch sessions (KIP-227)")

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterControl
 import Metadata
+import Shard
 import Testing
 
 @Suite("a broker's membership in its cluster")

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterSecurity
 import KafkaProtocol
 import Metadata

@@ -6,6 +6,7 @@ import KafkaProtocol
 import Primitives
 import RecordBatch
 import SchemaRegistry
+import Shard
 import Synchronization
 import TestNode
 import Testing

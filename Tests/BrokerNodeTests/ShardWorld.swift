@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import AdminFrontEnd
 import ClusterControl
 import ControllerNode
+import KafkaFrontEnd
 import Metadata
 import NodeRuntime
 import Primitives
 import Settings
+import Shard
 import Simulation
 import Testing
 
@@ -42,11 +44,13 @@ final class ShardWorld: ShardDriver, ControllerPort {
             id: NodeID(1), clusterID: "", incarnation: Self.incarnation, rack: nil, shardCount: 1,
             dataDirectory: "simulated", hasAdvertisedListeners: true, settings: settings)
         shard = BrokerShard(
-            index: 0, node: identity, limits: BrokerLimits(settings, shardCount: 1), disk: SimulatedDisk(seed: 2),
+            index: 0, node: identity, limits: BrokerLimits(settings), disk: SimulatedDisk(seed: 2),
             driver: self, entropy: Entropy(seed: 2), logger: .silent)
+        KafkaService.serve(on: shard)
         membership = Membership(shard: shard, registration: Self.registration(Self.incarnation))
         membership.registrationRefused = { [unowned self] in expulsions.append($0.description) }
-        (shard.membership, shard.controllerPort) = (membership, self)
+        shard.duties?.membership = membership
+        shard.duties?.controllerPort = self
         subscribe { [unowned self] in shard.distribute($0) }
     }
 

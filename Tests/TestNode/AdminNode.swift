@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminClient
+import AdminFrontEnd
 package import BrokerNode
 import ControllerNode
 import Foundation

@@ -9,7 +9,7 @@ struct GuardEmitter {
         var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/")
         source.blank()
         source.line("internal import ClusterSecurity")
-        source.line("internal import KafkaProtocol")
+        source.line("package import KafkaProtocol")
         for declaration in declarations where declaration.apiKey != nil && !declaration.needs.isByHand {
             source.blank()
             try GuardEmitter(declaration: declaration).emit(declaration.needs.list, into: &source)
@@ -19,7 +19,7 @@ struct GuardEmitter {
 
     private func emit(_ needs: [Need], into source: inout SwiftSource) throws {
         let root = Structure(name: "", fields: request, versions: declaration.versions, flexibleSince: nil)
-        let head = "mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response>"
+        let head = "package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response>"
         try source.block("extension \(declaration.name)Request: GuardedRequest") { body in
             guard !needs.isEmpty else { return body.line("\(head) { .granted }") }
             try body.block(head) { body in

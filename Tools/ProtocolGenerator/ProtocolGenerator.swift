@@ -10,7 +10,7 @@ import Foundation
 struct ProtocolGenerator {
     private static let tables = "Modules/KafkaProtocol/Tables"
     private static let messages = "Modules/KafkaProtocol/Generated"
-    private static let guards = "Modules/BrokerNode/Kafka/Generated"
+    private static let guards = "Modules/KafkaFrontEnd/Generated"
     private static let tests = "Tests/KafkaProtocolTests/Generated"
     private static let guardTests = "Tests/BrokerNodeTests/Generated"
 

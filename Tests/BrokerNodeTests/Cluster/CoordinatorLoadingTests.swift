@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import KafkaFrontEnd
 import KafkaProtocol
 import Metadata
 import Primitives
+import Shard
 import Simulation
 import StorageEngine
 import Testing

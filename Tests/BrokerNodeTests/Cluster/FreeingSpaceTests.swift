@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import KafkaProtocol
 import Metadata
 import Primitives
+import Shard
 import Simulation
 import StorageEngine
 import Testing

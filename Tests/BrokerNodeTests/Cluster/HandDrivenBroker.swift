@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import AdminFrontEnd
 import ControllerNode
+import KafkaFrontEnd
 import Metadata
 import NodeRuntime
 import Primitives
 import Settings
+import Shard
 import Simulation
 import StorageEngine
 import Transport
@@ -45,8 +47,9 @@ final class HandDrivenBroker: ShardDriver {
 
     private func start() {
         shard = BrokerShard(
-            index: 0, node: identity, limits: BrokerLimits(BrokerSettings(), shardCount: 1), disk: disk, driver: self,
+            index: 0, node: identity, limits: BrokerLimits(BrokerSettings()), disk: disk, driver: self,
             entropy: Entropy(seed: 1), logger: .silent)
+        KafkaService.serve(on: shard)
         shard.replicator.links = self
         shard.repairer.reader = self
     }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterSecurity
 import ControllerNode
+import KafkaFrontEnd
 import KafkaProtocol
 import Metadata
 import Primitives

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Metadata
 import Primitives
+import Shard
 import StorageEngine
 import Testing
 

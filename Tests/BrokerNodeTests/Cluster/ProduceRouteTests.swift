@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterSecurity
+import KafkaFrontEnd
 import KafkaProtocol
 import Metadata
 import Primitives

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Metadata
 import Primitives
+import Shard
 import Testing
 
 @Suite("a broker that is back")

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import KafkaProtocol
 import Primitives
+import Shard
 import Simulation
 import StorageEngine
 import Testing

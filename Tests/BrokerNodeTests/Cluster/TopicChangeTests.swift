@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import KafkaProtocol
 import Metadata
 import Primitives
 import RecordBatch
+import Shard
 import Simulation
 import StorageEngine
 import Testing

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
+import Shard
 import Testing
 import Transport
 import WireProtocol

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import ClusterControl
 import Metadata
 import Primitives
+import Shard
 import Testing
 
 @Suite("whether a cluster can count on a broker")
@@ -11,7 +11,7 @@ struct AbsenceTests {
     @Test("a broker is absent until it is a member, and no longer where there is nothing to catch up with")
     func membership() throws {
         let world = try ShardWorld()
-        world.shard.membership = world.membership
+        world.shard.duties?.membership = world.membership
         #expect(world.shard.absence() == .notMember)
         try world.join()
         #expect(world.shard.absence() == nil)
@@ -24,7 +24,7 @@ struct AbsenceTests {
         let membership = Membership(
             shard: shard,
             registration: RegisterBroker(id: NodeID(2), incarnation: IncarnationID(high: 1, low: 2), listeners: []))
-        shard.membership = membership
+        shard.duties?.membership = membership
         let behind = cluster.create("behind", on: [1, 2])
         let (leaderless, moving) = (cluster.create("leaderless", on: [1, 2]), cluster.create("moving", on: [1, 2]))
         let first = [NodeID(1)]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminFrontEnd
 import BrokerNode
 import Foundation
 import Primitives

@@ -4,6 +4,7 @@ import BrokerNode
 import Foundation
 import KafkaProtocol
 import Primitives
+import Shard
 import Telemetry
 import Testing
 

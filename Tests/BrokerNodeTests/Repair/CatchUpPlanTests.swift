@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
 import RecordBatch
+import Shard
 import Testing
 
 @Suite("what a replica that comes back from a crash does before it leads")

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
 import RecordBatch
+import Shard
 import StorageEngine
 import Testing
 

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Groups
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+
+extension BrokerShard {
+    func describeGroups(_ request: DescribeGroupsRequest, _ context: RequestContext) {
+        askGroups(
+            request.groups.uniqued { $0 }.map { GroupID($0) }, { .describe($0) },
+            { reply in
+                guard case .describe(let found) = reply else {
+                    preconditionFailure("a describe was answered with \(reply)")
+                }
+                return found
+            }
+        ) { [self] descriptions in
+            var response = DescribeGroupsResponse()
+            response.groups = descriptions.map { description in
+                var group = DescribeGroupsResponse.DescribedGroup(description, version: context.version)
+                if context.version >= 3, request.includeAuthorizedOperations {
+                    group.authorizedOperations = authorizedOperations(
+                        of: context.connection.client, on: .group, group.groupID)
+                }
+                return group
+            }
+            respond(response, to: context)
+        }
+    }
+}
+
+extension DescribeGroupsResponse.DescribedGroup {
+    fileprivate init(_ group: GroupDescription, version: Int16) {
+        self.init()
+        groupID = group.group.rawValue
+        groupState = group.state.rawValue
+        protocolType = group.protocolType
+        protocolData = group.protocolName
+        members = group.members.map {
+            var member = DescribeGroupsResponse.DescribedGroupMember()
+            member.memberID = $0.memberID.rawValue
+            if version >= 4 { member.groupInstanceID = $0.instanceID?.rawValue }
+            member.clientID = $0.clientID
+            member.clientHost = $0.clientHost
+            member.memberMetadata = $0.subscription
+            member.memberAssignment = $0.assignment
+            return member
+        }
+        // Before version 6, an unknown group is reported as dead, without an error.
+        let refusal = group.refusal == .groupNotFound && version < 6 ? nil : group.refusal
+        errorCode = (refusal?.kafkaCode ?? .none).rawValue
+        if version >= 6, refusal != nil { errorMessage = "no such group" }
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Metadata
+internal import Shard
+
+extension BrokerShard {
+    /// The most patterns listed in one turn of the loop, so that a long list does not hold up other clients.
+    private static let patternsPerTurn = 1_000
+
+    /// Lists access rules even if they are not enforced, since operators set them up before they enable security.
+    func describeAcls(_ request: DescribeAclsRequest, _ context: RequestContext) {
+        var response = DescribeAclsResponse()
+        response.errorMessage = nil
+        do throws(InvalidAccessField) {
+            let (filter, security) = (try AccessFilter(request), image.security)
+            list(security.patterns(filter)[...], of: security, filter, response, context)
+        } catch {
+            (response.errorCode, response.errorMessage) = (error.code.rawValue, error.message)
+            respond(response, to: context)
+        }
+    }
+
+    private func list(
+        _ patterns: ArraySlice<ResourcePattern>, of security: SecurityImage, _ filter: AccessFilter,
+        _ response: DescribeAclsResponse, _ context: RequestContext
+    ) {
+        var response = response
+        let turn = patterns.prefix(Self.patternsPerTurn)
+        response.resources += Self.grouped(security.entries(filter, about: turn))
+        guard turn.count < patterns.count else { return respond(response, to: context) }
+        schedule(afterMilliseconds: 0) { [self, response] in
+            list(patterns.dropFirst(turn.count), of: security, filter, response, context)
+        }
+    }
+
+    /// - Parameter entries: Sorted, so that the entries of one pattern are adjacent.
+    private static func grouped(_ entries: [AccessControlEntry]) -> [DescribeAclsResponse.DescribeAclsResource] {
+        var resources: [DescribeAclsResponse.DescribeAclsResource] = []
+        var last: ResourcePattern?
+        for entry in entries {
+            if entry.pattern != last {
+                var resource = DescribeAclsResponse.DescribeAclsResource()
+                resource.resourceType = entry.pattern.kind.rawValue
+                resource.resourceName = entry.pattern.name
+                resource.patternType = entry.pattern.match.rawValue
+                resources.append(resource)
+                last = entry.pattern
+            }
+            var rule = DescribeAclsResponse.AclDescription()
+            rule.principal = entry.principal.description
+            rule.host = entry.host
+            rule.operation = entry.operation.rawValue
+            rule.permissionType = entry.permission.rawValue
+            resources[resources.count - 1].acls.append(rule)
+        }
+        return resources
+    }
+}

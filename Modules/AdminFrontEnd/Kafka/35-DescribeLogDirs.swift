@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Glibc
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+
+/// The size of one partition's log.
+struct PartitionSize: Sendable {
+    let topic: String
+    let index: PartitionIndex
+    let byteCount: Int64
+}
+
+extension BrokerShard {
+    func describeLogDirs(_ request: DescribeLogDirsRequest, _ context: RequestContext) {
+        askAll({ shard, reply in reply(shard.partitionSizes()) }) { [self] (sizes: [[PartitionSize]]) in
+            let wanted = request.topics.map { topics in
+                Dictionary(topics.map { ($0.topic, Set($0.partitions)) }, uniquingKeysWith: { $0.union($1) })
+            }
+            let chosen = sizes.flatMap(\.self).filter { size in
+                wanted.map { $0[size.topic]?.contains(size.index.rawValue) ?? false } ?? true
+            }
+            var directory = DescribeLogDirsResponse.DescribeLogDirsResult()
+            directory.logDir = node.dataDirectory
+            directory.errorCode = (self.directory == .failed ? ErrorCode.kafkaStorageError : .none).rawValue
+            directory.topics = Dictionary(grouping: chosen, by: \.topic).sorted { $0.key < $1.key }.map {
+                var topic = DescribeLogDirsResponse.DescribeLogDirsTopic()
+                topic.name = $0.key
+                topic.partitions = $0.value.sorted { $0.index < $1.index }.map { size in
+                    var partition = DescribeLogDirsResponse.DescribeLogDirsPartition()
+                    partition.partitionIndex = size.index.rawValue
+                    partition.partitionSize = size.byteCount
+                    return partition
+                }
+                return topic
+            }
+            if context.version >= 4 {
+                directory.totalBytes = volumeByteCount()
+                directory.usableBytes = (try? disk.freeByteCount()) ?? -1
+            }
+            var response = DescribeLogDirsResponse()
+            response.results = [directory]
+            respond(response, to: context)
+        }
+    }
+
+    /// The size of the volume that holds the data folder, or −1 if it is unknown.
+    private func volumeByteCount() -> Int64 {
+        var volume = statvfs()
+        guard unsafe statvfs(node.dataDirectory, &volume) == 0 else { return -1 }
+        return Int64(clamping: volume.f_blocks) * Int64(clamping: volume.f_frsize)
+    }
+
+    func partitionSizes() -> [PartitionSize] {
+        partitions.values.map {
+            PartitionSize(topic: $0.topic, index: $0.id.index, byteCount: $0.log.byteCount)
+        }
+    }
+}

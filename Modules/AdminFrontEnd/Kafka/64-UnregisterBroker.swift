@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import ControllerNode
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+
+extension BrokerShard {
+    /// Forgets a broker that has no replicas (KIP-631).
+    func unregisterBroker(_ request: UnregisterBrokerRequest, _ context: RequestContext) {
+        command(UnregisterBroker(NodeID(request.brokerID))) { [self] result in
+            var response = UnregisterBrokerResponse()
+            switch result {
+            case .failure(let refusal):
+                response.errorCode = refusal.kafkaCode.rawValue
+                response.errorMessage = refusal.description
+            case .success(.failure(let refusal)):
+                response.errorCode = refusal.kafkaCode.rawValue
+                response.errorMessage = refusal.description
+            case .success(.success): break
+            }
+            respond(response, to: context)
+        }
+    }
+}

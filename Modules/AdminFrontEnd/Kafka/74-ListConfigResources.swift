@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+
+extension BrokerShard {
+    /// Lists the resources that can have their own settings (KIP-1142). Version 0 lists only client metrics
+    /// subscriptions.
+    func listConfigResources(_ request: ListConfigResourcesRequest, _ context: RequestContext) {
+        var response = ListConfigResourcesResponse()
+        let wanted: [ListedResource]
+        if context.version == 0 {
+            wanted = [.clientMetrics]
+        } else if request.resourceTypes.isEmpty {
+            wanted = ListedResource.allCases
+        } else {
+            let known = request.resourceTypes.compactMap(ListedResource.init)
+            guard known.count == request.resourceTypes.count else {
+                response.errorCode = ErrorCode.unsupportedVersion.rawValue
+                return respond(response, to: context)
+            }
+            wanted = ListedResource.allCases.filter(known.contains)
+        }
+        for type in wanted {
+            response.configResources += names(of: type).compactMap(\.fittingKafkaString).map { name in
+                var resource = ListConfigResourcesResponse.ConfigResource()
+                resource.resourceName = name
+                if context.version >= 1 { resource.resourceType = type.rawValue }
+                return resource
+            }
+        }
+        respond(response, to: context)
+    }
+
+    private func names(of type: ListedResource) -> [String] {
+        switch type {
+        case .topic: image.topicsByName().map(\.name)
+        case .broker, .brokerLogger: image.brokers().map { String($0.id.rawValue) }
+        case .clientMetrics: image.clientMetricsSubscriptions()
+        case .group: []
+        }
+    }
+}
+
+/// Kafka's numbers of the types of resources.
+private enum ListedResource: Int8, CaseIterable {
+    case topic = 2
+    case broker = 4
+    case brokerLogger = 8
+    case clientMetrics = 16
+    /// No group has settings of its own.
+    case group = 32
+}

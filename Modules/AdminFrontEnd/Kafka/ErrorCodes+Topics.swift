@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import KafkaProtocol
+internal import Primitives
+internal import Settings
+
+// Error codes and numbers for topics and their settings. The message for a refusal of the controller is its
+// `description`, the same over Kafka's protocol and over RPC.
+
+extension DeleteTopicRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .unknown(.name): .unknownTopicOrPartition
+        case .unknown(.id): .unknownTopicID
+        case .duplicate: .invalidRequest
+        case .isAudit: .policyViolation
+        }
+    }
+}
+
+extension CreatePartitionsRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .unknownTopic: .unknownTopicOrPartition
+        case .duplicate: .invalidRequest
+        case .notMore, .isInternal: .invalidPartitions
+        case .tooManyPartitions, .clusterIsFull, .brokerIsFull, .tenantIsFull, .policies: .policyViolation
+        case .tooFewBrokers: .invalidReplicationFactor
+        case .assignmentCount, .invalidAssignment: .invalidReplicaAssignment
+        }
+    }
+}
+
+extension AlterConfigRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .unsupportedResource, .duplicateResource, .invalidBrokerID, .unknownBroker: .invalidRequest
+        case .unknownTopic: .unknownTopicOrPartition
+        case .illegalTopicName: .invalidTopicException
+        case .setting, .nullValue, .duplicateConfig, .agreedByAll: .invalidConfig
+        case .missingName: .invalidRequest
+        case .tooManySubscriptions, .policies: .policyViolation
+        case .levelTooLow: .unsupportedVersion
+        }
+    }
+}
+
+extension DescribeConfigRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .unsupportedResource, .invalidBrokerID, .otherBroker: .invalidRequest
+        case .illegalTopicName: .invalidTopicException
+        case .unknownTopic: .unknownTopicOrPartition
+        }
+    }
+
+    var message: String {
+        switch self {
+        case .unsupportedResource(let kind): "\(kind) has no settings here; only topics and brokers do"
+        case .illegalTopicName(let problem): problem.description
+        case .unknownTopic(let name): "there is no topic '\(name)'"
+        case .invalidBrokerID(let text): "'\(text)' is not a valid broker id"
+        case .otherBroker(let id): "ask broker \(id) itself for its settings"
+        }
+    }
+}
+
+extension SettingOrigin {
+    /// Kafka's number for where a value comes from.
+    var kafkaSource: Int8 {
+        switch self {
+        case .topic: 1
+        case .dynamicBroker: 2
+        case .dynamicDefault: 3
+        case .flag, .environment, .file: 4
+        case .builtIn: 5
+        case .subscription: 7
+        }
+    }
+}
+
+extension SettingKind {
+    /// Kafka's number for the type of a setting.
+    var kafkaType: Int8 {
+        switch self {
+        case .boolean: 1
+        case .string: 2
+        case .int: 3
+        case .long: 5
+        case .double: 6
+        case .list: 7
+        case .password: 9
+        }
+    }
+}

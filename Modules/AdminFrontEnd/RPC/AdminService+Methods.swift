@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import KafkaFrontEnd
+internal import Shard
+package import Transport
+internal import WireProtocol
+
+extension AdminService {
+    /// The RPC service: every admin method with the permissions it needs, logins, and the native client's sessions.
+    package var rpcService: RPCService {
+        var service = RPCService()
+        if identity.settings.isAudited { service.afterChange = { [self] in await audit($0) } }
+        var methods = GuardedMethods(service, of: self)
+        registerCluster(in: &methods)
+        registerElasticity(in: &methods)
+        registerTopics(in: &methods)
+        registerPartitions(in: &methods)
+        registerGroups(in: &methods)
+        registerConfigs(in: &methods)
+        registerTransactionAdministration(in: &methods)
+        registerAccess(in: &methods)
+        methods.on(Admin.usageStart, .cluster(.alter)) { [self] request, _ in try await usageStart(request) }
+        methods.on(Admin.usageRecount, .cluster(.clusterAction)) { [self] request, _ in await usageRecount(request) }
+        methods.on(Admin.registry, .nothing) { [self] in try await registry($0, from: $1.client) }
+        service = methods.service
+        service.raw(Admin.authenticate) { [shards] call in shards[call.loop.index].authenticate(call) }
+        service.raw(Clients.session) { [shards] call in
+            guard shards[call.loop.index].knows(call.client) else { return call.fail(.loggedOut(call.client)) }
+            SessionCall(call, shards: shards).begin()
+        }
+        return service
+    }
+
+    private func registerCluster(in methods: inout GuardedMethods) {
+        methods.on(Admin.clusterInfo, .cluster(.describe)) { [self] _, _ in await clusterInfo() }
+        methods.on(Admin.health, .cluster(.describe)) { [self] request, _ in await health(request) }
+        methods.on(Admin.doctor, .cluster(.describe)) { [self] request, _ in try await doctor(request) }
+        methods.on(Admin.metrics, .cluster(.describe)) { [self] request, _ in await metrics(request) }
+        methods.on(Admin.brokerState, .cluster(.clusterAction)) { [self] request, _ in await brokerState(request) }
+        methods.on(Admin.offsetLookup, .cluster(.clusterAction)) { [self] request, _ in await offsetLookup(request) }
+        methods.on(Admin.quotaReport, .cluster(.clusterAction)) { [self] request, _ in quotaReport(request) }
+    }
+
+    private func registerElasticity(in methods: inout GuardedMethods) {
+        methods.on(Admin.balance, .cluster(.alter)) { [self] request, _ in try await balance(request) }
+        methods.on(Admin.featureUpdate, .cluster(.alter)) { [self] request, _ in try await featureUpdate(request) }
+        methods.on(Admin.brokerDrain, .cluster(.alter)) { [self] request, _ in try await brokerDrain(request) }
+        methods.on(Admin.brokerStop, .cluster(.alter)) { [self] request, _ in try await brokerStop(request) }
+        methods.on(Admin.brokerUnregister, .cluster(.alter)) { [self] request, _ in
+            try await brokerUnregister(request)
+        }
+        methods.on(Admin.voterChange, .cluster(.alter)) { [self] request, _ in try await voterChange(request) }
+    }
+
+    private func registerTopics(in methods: inout GuardedMethods) {
+        methods.on(Admin.topicList, .each(.describe, .topic, \.names)) { [self] request, access in
+            var response = await topicList(request)
+            access.keepDescribable(&response.topics, .topic, \.name)
+            return response
+        }
+        methods.on(Admin.topicDescribe, .each(.describe, .topic, \.topics)) { [self] request, access in
+            var response = try await topicDescribe(request)
+            for (place, topic) in response.topics.enumerated()
+            where !access.allows(AccessNeed(.describeConfigs, .topic, topic.name)) {
+                response.topics[place].configs = []
+            }
+            return response
+        }
+        methods.on(Admin.topicCreate, .each(.create, .topic) { $0.topics.map(\.name) }) { [self] request, access in
+            guard !request.ignoresPolicies || access.isUnlimited else { throw RPCError.noException(for: access.client) }
+            return try await topicCreate(request)
+        }
+        let alteration = AccessNeeds<Admin.TopicAlterRequest> { request in
+            request.topics.flatMap { topic in
+                (topic.configs.isEmpty ? [] : [AccessNeed(.alterConfigs, .topic, topic.name)])
+                    + (topic.partitionCount == nil ? [] : [AccessNeed(.alter, .topic, topic.name)])
+            }
+        }
+        methods.on(Admin.topicAlter, alteration) { [self] request, _ in try await topicAlter(request) }
+        methods.on(Admin.topicDelete, .each(.delete, .topic, \.topics)) { [self] request, _ in
+            try await topicDelete(request)
+        }
+        methods.on(Admin.topicTrim, .each(.delete, .topic) { $0.partitions.map(\.topic) }) { [self] request, _ in
+            try await topicTrim(request)
+        }
+    }
+
+    private func registerPartitions(in methods: inout GuardedMethods) {
+        methods.on(Admin.partitionList, .each(.describe, .topic, \.topics)) { [self] request, access in
+            var response = try await partitionList(request)
+            access.keepDescribable(&response.partitions, .topic, \.topic)
+            return response
+        }
+        methods.on(Admin.partitionMove, .cluster(.alter)) { [self] request, _ in try await partitionMove(request) }
+        methods.on(Admin.partitionMoveList, .cluster(.describe)) { [self] request, _ in
+            await partitionMoveList(request)
+        }
+        methods.on(Admin.leaderElect, .cluster(.alter)) { [self] request, _ in try await leaderElect(request) }
+    }
+
+    private func registerGroups(in methods: inout GuardedMethods) {
+        methods.on(Admin.groupList, .nothing) { [self] request, access in
+            var response = try await groupList(request)
+            if !access.allows(.cluster(.describe)) { access.keepDescribable(&response.groups, .group, \.groupID) }
+            return response
+        }
+        methods.on(Admin.groupDescribe, .each(.describe, .group, \.groupIDs)) { [self] request, _ in
+            try await groupDescribe(request)
+        }
+        methods.on(Admin.groupLag, .each(.describe, .group, \.groupIDs)) { [self] request, access in
+            var response = try await groupLag(request)
+            guard access.authorizer != nil else { return response }
+            access.keepDescribable(&response.groups, .group, \.groupID)
+            for place in response.groups.indices where response.groups[place].error == nil {
+                access.keepDescribable(&response.groups[place].partitions, .topic, \.topic)
+                response.groups[place].sumUp()
+            }
+            return response
+        }
+        let reset = AccessNeeds<Admin.GroupOffsetResetRequest> { request in
+            [AccessNeed(.read, .group, request.groupID)]
+                + request.selection.map { AccessNeed(.read, .topic, $0.topic) }
+        }
+        methods.on(Admin.groupOffsetReset, reset) { [self] request, access in
+            if request.selection.isEmpty, access.authorizer != nil {
+                // Only a validation run reveals which topics the reset would affect.
+                var validation = request
+                validation.validateOnly = true
+                let topics = Set(try await groupOffsetReset(validation).partitions.map(\.topic))
+                try access.check(topics.sorted().map { AccessNeed(.read, .topic, $0) })
+            }
+            return try await groupOffsetReset(request)
+        }
+        methods.on(Admin.groupDelete, .each(.delete, .group, \.groupIDs)) { [self] request, _ in
+            try await groupDelete(request)
+        }
+    }
+
+    private func registerConfigs(in methods: inout GuardedMethods) {
+        methods.on(Admin.configList, .nothing) { [self] request, _ in try configList(request) }
+        let description = AccessNeeds<Admin.ConfigDescribeRequest> { request in
+            request.resources.map { .settings(.describeConfigs, of: $0) }
+        }
+        methods.on(Admin.configDescribe, description) { [self] request, _ in try await configDescribe(request) }
+        let alteration = AccessNeeds<Admin.ConfigAlterRequest> { request in
+            request.resources.map { .settings(.alterConfigs, of: $0.resource) }
+        }
+        methods.on(Admin.configAlter, alteration) { [self] request, _ in try await configAlter(request) }
+        let explanation = AccessNeeds<Admin.ConfigExplainRequest> { [.settings(.describeConfigs, of: $0.resource)] }
+        methods.on(Admin.configExplain, explanation) { [self] request, _ in try await configExplain(request) }
+        methods.on(Admin.quotaList, .cluster(.describeConfigs)) { [self] request, _ in await quotaList(request) }
+        methods.on(Admin.quotaAlter, .cluster(.alterConfigs)) { [self] request, _ in try await quotaAlter(request) }
+        methods.on(Admin.policyList, .cluster(.describe)) { [self] _, _ in await policyList() }
+        methods.on(Admin.policyAlter, .cluster(.alter)) { [self] request, _ in try await policyAlter(request) }
+        methods.on(Admin.policyTest, .cluster(.describe)) { [self] request, _ in try await policyTest(request) }
+    }
+
+    private func registerTransactionAdministration(in methods: inout GuardedMethods) {
+        methods.on(Admin.transactionList, .nothing) { [self] request, access in
+            var response = try await transactionList(request)
+            access.keepDescribable(&response.transactions, .transactionalID, \.transactionalID)
+            access.hideTopics(of: &response.transactions)
+            return response
+        }
+        methods.on(
+            Admin.transactionDescribe, .each(.describe, .transactionalID, \.transactionalIDs)
+        ) { [self] request, access in
+            var response = try await transactionDescribe(request)
+            access.hideTopics(of: &response.transactions)
+            return response
+        }
+        methods.on(Admin.transactionAbort, .each(.write, .transactionalID, \.transactionalIDs)) { [self] request, _ in
+            try await transactionAbort(request)
+        }
+    }
+
+    private func registerAccess(in methods: inout GuardedMethods) {
+        methods.on(Admin.accessList, .cluster(.describe)) { [self] request, _ in try await accessList(request) }
+        methods.on(Admin.accessAlter, .cluster(.alter)) { [self] request, _ in try await accessAlter(request) }
+        methods.on(Admin.userList, .cluster(.describe)) { [self] _, _ in await userList() }
+        methods.on(Admin.userAlter, .cluster(.alter)) { [self] request, _ in try await userAlter(request) }
+        methods.on(Admin.roleAlter, .cluster(.alter)) { [self] request, _ in try await roleAlter(request) }
+    }
+}
+
+extension ClientAccess {
+    fileprivate func hideTopics(of transactions: inout [Admin.TransactionDescription]) {
+        for place in transactions.indices { keepDescribable(&transactions[place].partitions, .topic, \.topic) }
+    }
+}

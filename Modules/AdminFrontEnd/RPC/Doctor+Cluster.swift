@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import ControllerNode
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import WireProtocol
+
+// The doctor's checks of the cluster as a whole.
+
+extension Doctor {
+    /// The smallest clock skew that is reported. An answer may take 3 s, so a smaller skew cannot be measured.
+    static let skewToleranceMilliseconds: Int64 = 5_000
+    /// A controller counts as lagging if it is silent for this long, or is behind by this many records.
+    static let controllerSilenceMilliseconds: Int64 = 5_000
+    static let controllerLagRecordCountMax: Int64 = 10_000
+    /// A loss is reported as a warning for a week, and as information after that.
+    static let lossNewsMilliseconds: Int64 = 7 * 86_400_000
+    /// The most groups that a finding names.
+    static let namedGroupCountMax = 5
+    /// The most topics that a finding about the disk names.
+    static let namedTopicCountMax = 3
+    /// The percentage of partitions that may have a leader other than the preferred one. The imbalance after one
+    /// broker's restart is corrected within minutes.
+    static let misledPercentMax = 10
+
+    // MARK: Controllers and brokers
+
+    /// Checks the controller quorum. A missing voter is only a warning while a majority is running.
+    func quorum() -> [Admin.Finding] {
+        if let finding = forgetfulController() { return [finding] }
+        switch facts.quorum {
+        case nil: return []
+        case .failure(let refusal)?: return [leaderless(refusal)]
+        case .success(let quorum)?:
+            guard let active = quorum.voters.first(where: { $0.endpoint.nodeID == quorum.leader }) else { return [] }
+            return quorum.voters.filter { $0.endpoint.nodeID != quorum.leader }.compactMap { voter in
+                lagging(voter, behind: active, of: quorum.voters.count)
+            }
+        }
+    }
+
+    /// Detects a single controller that started with an empty data folder and became active without the metadata.
+    private func forgetfulController() -> Admin.Finding? {
+        for (id, trouble) in facts.troubledVoters.sorted(by: { $0.key < $1.key }) {
+            guard case .lacksRecords(let end, let known) = trouble else { continue }
+            return finding(
+                .quorum, .critical, "controller \(id)",
+                "Controller \(id) runs on a new data folder: it has \(end) records of the metadata log, and broker"
+                    + " \(facts.view.node.id) knows \(known). The missing metadata is lost if it keeps running.",
+                "Stop controller \(id), and give it its old data folder back, or a copy of it.",
+                command: "myelin cluster controllers")
+        }
+        return nil
+    }
+
+    private func leaderless(_ refusal: SubmitRefusal) -> Admin.Finding {
+        let silent = facts.troubledVoters.sorted { $0.key < $1.key }.compactMap { id, trouble in
+            if case .silent(let error) = trouble { " Controller \(id): \(error.message)." } else { nil }
+        }
+        return finding(
+            .quorum, .critical, "controllers",
+            "Nothing can be changed: \(refusal.description). Records can still be read and written; leaders and in-sync"
+                + " replicas are not known\(memoryAge).\(silent.joined())",
+            "Start the controllers that are down; more than half of the voters must run and reach each other.",
+            command: "myelin cluster controllers")
+    }
+
+    private func lagging(
+        _ voter: Controller.QuorumReplica, behind active: Controller.QuorumReplica, of voterCount: Int
+    ) -> Admin.Finding? {
+        let id = voter.endpoint.nodeID
+        let silence = voter.silenceMilliseconds(at: active)
+        let isSilent = if case .silent? = facts.troubledVoters[id] { true } else { false }
+        if isSilent || silence ?? .max > Self.controllerSilenceMilliseconds {
+            return finding(
+                .quorum, .warning, "controller \(id)",
+                "Controller \(id) does not answer at \(voter.endpoint.host):\(voter.endpoint.port): there are \(voterCount) voters, and"
+                    + " the quorum now survives fewer failures.",
+                "Start it; if it answers elsewhere, tell the others with 'myelin cluster controllers move'.",
+                command: "myelin cluster controllers")
+        }
+        let lag = active.logEndOffset.distance(from: voter.logEndOffset)
+        guard lag > Self.controllerLagRecordCountMax else { return nil }
+        return finding(
+            .quorum, .warning, "controller \(id)", "Controller \(id) lacks \(lag) records of the metadata log.",
+            "Look at its log and its disk.", command: "myelin cluster controllers")
+    }
+
+    /// The age of the metadata while no controller is active, as a phrase such as ` for 42 s`.
+    var memoryAge: String {
+        facts.acknowledgedAt.map { " for \(duration(facts.view.wallClock.rawValue - $0.rawValue))" } ?? ""
+    }
+
+    /// Reports fenced brokers. With `countsByBroker` the severity follows the harm to partitions, otherwise it is a
+    /// warning.
+    func fencedBrokers() -> [Admin.Finding] {
+        facts.view.image.brokers().filter(\.isFenced).map { broker in
+            let count = facts.view.image.partitions(on: broker.id).count
+            let (harm, severity) = countsByBroker ? harm(by: broker.id) : ("", .warning)
+            return finding(
+                .fencedBrokers, severity, "broker \(broker.id)",
+                "Broker \(broker.id) is fenced: it is stopped, or cut off from the controllers. \(count) partitions have a"
+                    + " replica there\(harm).",
+                count > 0
+                    ? "Start it; or, if it is gone for good, move its replicas away."
+                    : "Start it, or unregister it if it is gone for good.",
+                command: count > 0
+                    ? "myelin cluster drain \(broker.id) --dry-run"
+                    : "myelin cluster brokers unregister \(broker.id) --dry-run")
+        }
+    }
+
+    /// The harm to partitions while a broker is down, with the severity that the partition checks would give it.
+    private func harm(by broker: NodeID) -> (text: String, severity: Admin.Severity) {
+        var (offline, refusing, single) = (0, 0, 0)
+        for topic in facts.view.image.topicsByName() {
+            let inSyncMin = facts.view.configs[.inSyncReplicasMin, of: topic.name]
+            for partition in topic.partitions where partition.replicas.contains(broker) {
+                if partition.isOffline {
+                    offline += 1
+                } else {
+                    refusing += partition.isUnderMinInSync(inSyncMin) ? 1 : 0
+                    single += partition.hangsOnOneCopy ? 1 : 0
+                }
+            }
+        }
+        let harms = [
+            (offline, "without a leader"), (refusing, "refusing acks=all"), (single, "with only one copy in sync"),
+        ]
+        .filter { $0.0 > 0 }.map { "\($0) \($1)" }
+        let severity: Admin.Severity = offline > 0 ? .critical : harms.isEmpty ? .warning : .error
+        return (harms.isEmpty ? "" : ": " + harms.joined(separator: ", "), severity)
+    }
+
+    func unreachableBrokers() -> [Admin.Finding] {
+        facts.view.unreachable.map { failure in
+            finding(
+                .unreachableBrokers, .error, "broker \(failure.nodeID)",
+                "Broker \(failure.nodeID) did not answer broker \(facts.view.node.id)"
+                    + "\(facts.isMetadataStale ? "" : ", though the controllers see it as alive"): \(failure.error.message).",
+                "Check its myelin.rpc.advertised.host and the network between the two.",
+                command: "myelin cluster brokers")
+        }
+    }
+
+    func clockSkew() -> [Admin.Finding] {
+        facts.view.others.sorted { $0.key < $1.key }.compactMap { id, answer in
+            guard case .success(let other) = answer else { return nil }
+            let skew = other.state.wallClock.rawValue - facts.view.wallClock.rawValue
+            guard abs(skew) > Self.skewToleranceMilliseconds else { return nil }
+            return finding(
+                .clockSkew, .warning, "broker \(id)",
+                "The clock of broker \(id) is \(abs(skew) / 1_000) s \(skew > 0 ? "ahead of" : "behind") that of broker"
+                    + " \(facts.view.node.id): retention by time and lag in time depend on which of them leads.",
+                "Synchronize the clocks of all machines with NTP.", command: "timedatectl status")
+        }
+    }
+
+    // MARK: Partitions
+
+    /// The affected partitions of a topic, except those that a fenced broker's finding already counts.
+    private func partitions(of topic: TopicImage, where isAffected: (PartitionImage) -> Bool) -> [Int] {
+        topic.partitions.indices.filter { index in
+            let partition = topic.partitions[index]
+            let lacksBroker = partition.replicas.contains { facts.view.image.broker($0)?.isFenced == true }
+            return isAffected(partition) && !(countsByBroker && lacksBroker)
+        }
+    }
+
+    func offlinePartitions() -> [Admin.Finding] {
+        facts.view.image.topicsByName().compactMap { topic in
+            let offline = partitions(of: topic) { $0.isOffline }
+            guard !offline.isEmpty else { return nil }
+            return finding(
+                .offlinePartitions, .critical, "topic \(topic.name)",
+                "There is no leader for \(list(offline, of: topic)): nothing can be read or written there.",
+                brokersToStart(
+                    of: topic, offline,
+                    otherwise: "The brokers run, and none is known to have every record:"
+                        + " docs/operations/replace-a-broker.md tells how to go on."),
+                command: "myelin partition list --offline")
+        }
+    }
+
+    func underReplicatedPartitions() -> [Admin.Finding] {
+        facts.view.image.topicsByName().compactMap { topic in
+            let behind = partitions(of: topic) { $0.isUnderReplicated }
+            guard !behind.isEmpty else { return nil }
+            return finding(
+                .underReplicatedPartitions, .warning, "topic \(topic.name)",
+                "Not every replica of \(list(behind, of: topic)) is in sync: another failure may cost availability.",
+                brokersToStart(of: topic, behind), command: "myelin partition list --under-replicated")
+        }
+    }
+
+    func underMinInSync() -> [Admin.Finding] {
+        facts.view.image.topicsByName().compactMap { topic in
+            let inSyncMin = facts.view.configs[.inSyncReplicasMin, of: topic.name]
+            let short = partitions(of: topic) { !$0.isOffline && $0.isUnderMinInSync(inSyncMin) }
+            guard !short.isEmpty else { return nil }
+            return finding(
+                .underMinInSync, .error, "topic \(topic.name)",
+                "The in-sync replicas of \(list(short, of: topic)) are fewer than min.insync.replicas, \(inSyncMin):"
+                    + " producers with acks=all are refused.",
+                brokersToStart(of: topic, short), command: "myelin partition list --under-min-in-sync")
+        }
+    }
+
+    func singleCopies() -> [Admin.Finding] {
+        facts.view.image.topicsByName().compactMap { topic in
+            let single = partitions(of: topic) { $0.hangsOnOneCopy }
+            guard !single.isEmpty else { return nil }
+            return finding(
+                .singleCopies, .error, "topic \(topic.name)",
+                "Only one replica of \(list(single, of: topic)) is in sync: if its disk is lost, so are records.",
+                brokersToStart(of: topic, single) + " Until then, do not stop another broker.",
+                command: "myelin partition list \(topic.name) --under-replicated")
+        }
+    }
+
+    /// Finds partitions with fewer replicas than the rest of their topic, as left by a move that named too few brokers.
+    func unevenReplication() -> [Admin.Finding] {
+        facts.view.image.topicsByName().compactMap { topic in
+            let counts = topic.partitions.map(\.targetReplicas.count)
+            let most = counts.max() ?? 0
+            let uneven = counts.indices.filter { counts[$0] < most }
+            guard !uneven.isEmpty else { return nil }
+            return finding(
+                .unevenReplication, .warning, "topic \(topic.name)",
+                "The replicas of \(list(uneven, of: topic)) are fewer than the \(most) that other partitions of the topic"
+                    + " have: records there survive fewer failures.",
+                "Name \(most) brokers for each with 'myelin partition move'.",
+                command: "myelin partition list \(topic.name)")
+        }
+    }
+
+    /// Lists partitions for a message, as in `orders-0, orders-3`.
+    private func list(_ indices: [Int], of topic: TopicImage) -> String {
+        let shown = indices.prefix(10).map { "\(topic.name)-\($0)" }.joined(separator: ", ")
+        return indices.count > 10 ? "\(shown) and \(indices.count - 10) more" : shown
+    }
+
+    /// Advice to start the stopped brokers that hold these partitions, or `otherwise` if all of them are running.
+    private func brokersToStart(
+        of topic: TopicImage, _ indices: [Int],
+        otherwise: String = "Wait: the brokers run, and their replicas are catching up."
+    ) -> String {
+        let down = Set(indices.flatMap { topic.partitions[$0].replicas }).filter { facts.view.isDown($0) }.sorted()
+        guard !down.isEmpty else { return otherwise }
+        return "Start the brokers that are down: \(down.map { "\($0)" }.joined(separator: ", "))."
+    }
+
+    func losses() -> [Admin.Finding] {
+        facts.view.image.losses().map { loss in
+            let place = facts.view.place(of: loss.partition)
+            let age = facts.view.wallClock.rawValue - loss.time.rawValue
+            let ended = loss.isComplete && loss.lost == nil
+            return finding(
+                .losses, age < Self.lossNewsMilliseconds && !ended ? .warning : .info, "partition \(place)",
+                "Broker \(loss.electedLeader) was made leader of \(place) by an unclean election, though it may lack records (epoch"
+                    + " \(loss.leaderEpoch)). \(extent(of: loss))",
+                loss.awaited.isEmpty
+                    ? ended ? "Nothing is to be done." : "Tell the topic's producers and consumers."
+                    : "\(list(loss.awaited)) may still have them: copy \(place) from there before it is started. Then start it,"
+                        + " so that it reports what it had, and tell the topic's users.",
+                command: "myelin topic consume \(InternalTopic.lossManifest.name)")
+        }
+    }
+
+    /// Describes the known extent of a loss.
+    private func extent(of loss: LossManifest) -> String {
+        guard let logEnd = loss.logEnd else {
+            return "The extent of the loss is unknown until the leader reports where its log ended."
+        }
+        var sentences: [String] = []
+        if let lost = loss.lost {
+            let producers = Set(loss.accounts.flatMap(\.producers).map(\.id)).count
+            sentences.append(
+                "Offsets \(lost.lowerBound) to \(lost.upperBound.rawValue - 1) are lost"
+                    + (producers > 0 ? ", of \(producers) producers with an id." : "."))
+        } else if loss.isComplete {
+            sentences.append(
+                "Nothing is lost as far as the replicas' disks can tell: none had more than its \(logEnd) offsets.")
+        }
+        if let end = loss.acknowledgedEnd, let lost = loss.lost, end < lost.upperBound {
+            sentences.append("From \(end) on nothing was acknowledged with acks=all.")
+        }
+        if !loss.awaited.isEmpty {
+            sentences.append(
+                "Its log ended at \(logEnd); what \(list(loss.awaited)) had beyond that is not known until it comes back."
+            )
+        }
+        if !loss.groups.isEmpty {
+            let more = loss.groups.count - Self.namedGroupCountMax + Int(loss.leftOutGroupCount)
+            let names = loss.groups.prefix(Self.namedGroupCountMax).map(\.group).joined(separator: ", ")
+            sentences.append("Groups that had read lost records: \(names)\(more > 0 ? " and \(more) more" : "").")
+        }
+        return sentences.joined(separator: " ")
+    }
+
+    private func list(_ brokers: [NodeID]) -> String {
+        (brokers.count == 1 ? "Broker " : "Brokers ") + brokers.map { "\($0)" }.joined(separator: ", ")
+    }
+
+    func leaderBalance() -> [Admin.Finding] {
+        let partitions = facts.view.image.topicsByName().flatMap(\.partitions)
+        let misled = partitions.count { partition in
+            guard let preferred = partition.replicas.first else { return false }
+            return partition.leader != preferred && partition.inSyncReplicas.contains(preferred)
+        }
+        guard misled * 100 > partitions.count * Self.misledPercentMax else { return [] }
+        return [
+            finding(
+                .leaderBalance, .info, "cluster",
+                "\(misled) of \(partitions.count) partitions are not led by their preferred leader: load is spread"
+                    + " unevenly.",
+                "Elect the preferred leaders.", command: "myelin partition elect-leader --all")
+        ]
+    }
+}

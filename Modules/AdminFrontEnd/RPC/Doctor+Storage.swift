@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+internal import Telemetry
+
+// The doctor's checks of this broker's disk and the data on it.
+
+extension Doctor {
+    func logDirectory() -> [Admin.Finding] {
+        switch facts.view.directory {
+        case .healthy: []
+        case .full:
+            [
+                finding(
+                    .logDirectory, .critical, broker,
+                    "The disk of \(folder) is full: producers are refused, consumers are served.\(spaceUse)",
+                    "Trim the largest topics or shorten their retention.ms; writing resumes once there is room.",
+                    command: "myelin topic list")
+            ]
+        case .failed:
+            [
+                finding(
+                    .logDirectory, .critical, broker,
+                    "An fdatasync in \(folder) failed: nothing more is written, because the kernel may have dropped"
+                        + " what it could not store.",
+                    "Look at the kernel's log for the disk, replace it if need be, and restart the broker.",
+                    command: "dmesg --level err,warn")
+            ]
+        }
+    }
+
+    /// Sentences about this broker's largest topics and the removed segments that await deletion.
+    private var spaceUse: String {
+        var sizes: [TopicID: Int64] = [:]
+        for state in facts.view.partitions.values { sizes[state.id.topic, default: 0] += state.byteCount }
+        let largest = sizes.filter { $0.value >= 1 << 20 }.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+            .prefix(Self.namedTopicCountMax).map { "\(facts.view.name(of: $0.key)) \($0.value >> 20) MiB" }
+        let removed = facts.shards.reduce(0) { $0 + $1.removedByteCount }
+        return [
+            largest.isEmpty ? nil : " The largest topics here: \(largest.joined(separator: ", ")).",
+            removed > 0 ? " \(removed >> 20) MiB of removed segments wait for file.delete.delay.ms." : nil,
+        ].compactMap(\.self).joined()
+    }
+
+    func metadataLog() -> [Admin.Finding] {
+        guard let fault = facts.controllerFault else { return [] }
+        return [
+            finding(
+                .metadataLog, .critical, "controller \(facts.view.node.id)",
+                "The metadata log is out of service: \(fault.operation) of \(fault.target) failed with error"
+                    + " \(fault.errno). Topics, settings and offsets cannot change.",
+                "Repair the disk and restart the node.")
+        ]
+    }
+
+    func unopenedPartitions() -> [Admin.Finding] {
+        let unopened = facts.shards.flatMap(\.unopened).sorted()
+        let failed = facts.view.partitions.values.filter(\.isFailed).sorted { $0.id < $1.id }
+        return unopened.map {
+            finding(
+                .unopenedPartitions, .critical, "partition \($0)",
+                "The log of \($0) could not be opened: its records can be neither read nor written.",
+                "The broker's log names the file and the error; repair it and restart the broker.")
+        }
+            + failed.map { state in
+                let name = facts.view.place(of: state.id)
+                return finding(
+                    .unopenedPartitions, .critical, "partition \(name)",
+                    "The log of \(name) is out of service after a fault of its disk: it takes no records.",
+                    "Repair the disk and restart the broker.", command: "dmesg --level err,warn")
+            }
+    }
+
+    func damagedPartitions() -> [Admin.Finding] {
+        facts.view.partitions.values.filter { !$0.damages.isEmpty }.sorted { $0.id < $1.id }.map(damaged)
+    }
+
+    private func damaged(_ state: PartitionState) -> Admin.Finding {
+        let ranges = state.damages.map { "\($0.offsets.lowerBound) to \($0.offsets.upperBound - 1)" }
+            .joined(separator: ", ")
+        let name = facts.view.place(of: state.id)
+        guard facts.view.image.partition(state.id)?.replicas.count ?? 1 == 1 else {
+            return finding(
+                .damagedPartitions, state.isLeader ? .critical : .error, "partition \(name)",
+                "Records of \(name) are damaged on \(broker) at offsets \(ranges): they are not served, and are to be"
+                    + " repaired from another replica.",
+                "If this persists, no other replica has them: check the disks of all replicas, and see docs/operations/restore.md.",
+                command: "myelin partition list \(facts.view.name(of: state.id.topic))")
+        }
+        // Suggest resuming after the first damaged range. Any later damage is reported when it is reached.
+        let resume = state.damages.map(\.offsets.upperBound).min() ?? .zero
+        return finding(
+            .damagedPartitions, .critical, "partition \(name)",
+            "Records of \(name), which has one replica, are damaged at offsets \(ranges): consumers stop there.",
+            "Restore the segment from a copy, or let groups skip the records.",
+            command:
+                "myelin group reset-offsets GROUP --topic \(facts.view.name(of: state.id.topic)):\(state.id.index) --to \(resume)"
+        )
+    }
+
+    func scrub() -> [Admin.Finding] {
+        let age = facts.scrub.age(at: facts.view.wallClock)
+        var findings: [Admin.Finding] = []
+        if age > 2 * facts.scrubIntervalMilliseconds {
+            findings.append(
+                finding(
+                    .scrub, .warning, broker,
+                    "The stored bytes of \(broker) were last fully checked \(age / 3_600_000) h ago, and should be every"
+                        + " \(facts.scrubIntervalMilliseconds / 3_600_000) h: damage would go unnoticed for longer.",
+                    "Raise myelin.scrub.bytes.per.second, or myelin.scrub.interval.ms to what the disk can do.",
+                    command: "myelin config explain myelin.scrub.bytes.per.second"))
+        }
+        if facts.scrub.faultCount > 0 {
+            findings.append(
+                finding(
+                    .scrub, .error, broker,
+                    "\(facts.scrub.faultCount) reads of the scrub failed on \(broker): the device cannot read what"
+                        + " it stored.", "Look at the system's log and replace the disk.", command: "dmesg | tail"))
+        }
+        return findings
+    }
+
+    func diskSpace() -> [Admin.Finding] {
+        guard let free = facts.freeByteCount, free < Self.freeByteCountComfortable else { return [] }
+        let severity: Admin.Severity = free < Self.freeByteCountMin ? .error : .warning
+        return [
+            finding(
+                .diskSpace, severity, broker,
+                "\(free >> 20) MiB are free for \(folder): when none is left, producers are refused.\(spaceUse)",
+                "Free space, or shorten retention.ms of the largest topics.", command: "myelin topic list")
+        ]
+    }
+
+    func syncLatency() -> [Admin.Finding] {
+        var counts = [UInt64](repeating: 0, count: Metric.histogramBounds.count + 1)
+        for shard in facts.shards {
+            for (bucket, count) in shard.synchronizeCounts.enumerated() { counts[bucket] += count }
+        }
+        let total = counts.reduce(0, +)
+        guard total >= Self.syncCountMin else { return [] }
+        var seen: UInt64 = 0
+        let place = counts.firstIndex { count in
+            seen += count
+            return seen * 100 >= total * 99
+        }
+        // The true percentile lies below the bucket's bound and above the one before.
+        guard let place, place > 0, Metric.histogramBounds[place - 1] >= Self.slowSyncNanoseconds else { return [] }
+        let atLeast = Metric.histogramBounds[place - 1]
+        return [
+            finding(
+                .syncLatency, atLeast >= Self.verySlowSyncNanoseconds ? .error : .warning, broker,
+                "One in 100 fdatasync calls takes longer than \(atLeast / 1_000_000) ms (of \(total) so far): producers with"
+                    + " acks=all wait for it.",
+                "Give the data folder a dedicated disk with a protected write cache.",
+                command: "myelin bench disk")
+        ]
+    }
+
+    func diskMechanism() -> [Admin.Finding] {
+        guard case .threadsBecauseRingRefused(let errno)? = facts.diskChoice else { return [] }
+        return [
+            finding(
+                .diskMechanism, .info, broker,
+                "io_uring is refused with errno \(errno), so the disk is driven by threads, at a higher cost per write.",
+                errno == 1
+                    ? "Allow io_uring in the container's seccomp profile and in kernel.io_uring_disabled."
+                    : "Use a kernel and memory limits that allow io_uring, or set myelin.disk.mechanism=threads.",
+                command: "sysctl kernel.io_uring_disabled")
+        ]
+    }
+
+    func strayFolders() -> [Admin.Finding] {
+        guard !facts.strays.isEmpty else { return [] }
+        let size = facts.strays.values.reduce(0, +)
+        let largest = facts.strays.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key ?? ""
+        return [
+            finding(
+                .strayFolders, .info, broker,
+                "\(size >> 20) MiB of \(folder) are in \(facts.strays.count) folders that belong to no partition: what"
+                    + " \(broker) had when its replicas were moved away or its topics deleted without it.",
+                "Delete the folders that end in .stray once their records are no longer needed; the largest is \(largest).",
+                command: "du -sh \(folder)/*.stray")
+        ]
+    }
+}

@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Groups
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import StorageEngine
+internal import Telemetry
+internal import Transactions
+internal import WireProtocol
+
+/// One thing the doctor looks at. The name is stable: people filter and alert by it.
+enum DoctorCheck: String, CaseIterable, Sendable {
+    case logDirectory = "log-directory"
+    case metadataLog = "metadata-log"
+    case offlinePartitions = "offline-partitions"
+    case underReplicatedPartitions = "under-replicated-partitions"
+    case unopenedPartitions = "unopened-partitions"
+    case damagedPartitions = "damaged-partitions"
+    case scrub
+    case uncleanablePartitions = "uncleanable-partitions"
+    case groupCoordinators = "group-coordinators"
+    case transactionCoordinators = "transaction-coordinators"
+    case openTransactions = "open-transactions"
+    case diskSpace = "disk-space"
+    case syncLatency = "sync-latency"
+    case diskMechanism = "disk-mechanism"
+    case strayFolders = "stray-folders"
+    /// Checks all groups, not only idle ones. The name is kept because users alert on it.
+    case groupLag = "idle-group-lag"
+    case clock = "clock"
+    case settingsWithoutEffect = "settings-without-effect"
+    case unknownVariables = "unknown-variables"
+    case accessControl = "access-control"
+    case quorum
+    case fencedBrokers = "fenced-brokers"
+    case unreachableBrokers = "unreachable-brokers"
+    case underMinInSync = "under-min-in-sync"
+    case singleCopies = "single-copies"
+    case unevenReplication = "uneven-replication"
+    case losses
+    case clockSkew = "clock-skew"
+    case leaderBalance = "leader-balance"
+
+    /// Whether the check covers the whole cluster and runs once, on the broker that was asked. Every broker runs the
+    /// other checks for itself.
+    var isOfCluster: Bool {
+        switch self {
+        case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
+            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance:
+            true
+        case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
+            .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
+            .strayFolders, .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl:
+            false
+        }
+    }
+
+    /// Whether the check depends on the active controller's decisions, which are stale if there is none.
+    var needsController: Bool {
+        switch self {
+        case .offlinePartitions, .underReplicatedPartitions, .fencedBrokers, .underMinInSync, .singleCopies,
+            .leaderBalance:
+            true
+        default: false
+        }
+    }
+
+    /// Whether the check contributes to the `Health` verdict. The others need to read records, or only give advice.
+    var decidesHealth: Bool {
+        switch self {
+        case .logDirectory, .metadataLog, .offlinePartitions, .underReplicatedPartitions, .unopenedPartitions,
+            .damagedPartitions, .groupCoordinators, .transactionCoordinators, .diskSpace, .quorum, .fencedBrokers,
+            .unreachableBrokers, .underMinInSync:
+            true
+        case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
+            .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
+            .unevenReplication, .losses,
+            .clockSkew, .leaderBalance:
+            false
+        }
+    }
+}
+
+extension DoctorCheck {
+    /// Whether the check has to read records.
+    var readsRecords: Bool { self == .groupLag || self == .clock }
+}
+
+/// Turns facts into findings. Each finding says what is wrong, why it matters, and what to do.
+struct Doctor {
+    /// How far a record's timestamp may be in the future. Synchronized clocks differ by less.
+    static let clockToleranceMilliseconds: Int64 = 300_000
+    /// Room for one more segment of the default size (`log.segment.bytes`, 1 GiB), and for five.
+    static let freeByteCountMin: Int64 = 1 << 30
+    static let freeByteCountComfortable: Int64 = 5 << 30
+    /// The limits for the 99th percentile of synchronize times. Disks that write through take 1 to 20 ms.
+    static let slowSyncNanoseconds: Int64 = 100_000_000
+    static let verySlowSyncNanoseconds: Int64 = 1_000_000_000
+    /// The fewest synchronizes from which a percentile is computed.
+    static let syncCountMin: UInt64 = 100
+
+    let facts: DoctorFacts
+    /// Whether partitions with a replica on a fenced broker are reported only in that broker's finding.
+    var countsByBroker = false
+
+    func isKnown(_ check: DoctorCheck) -> Bool { !(check.needsController && facts.isMetadataStale) }
+
+    func findings(of check: DoctorCheck) -> [Admin.Finding] {
+        switch check {
+        case .logDirectory: logDirectory()
+        case .metadataLog: metadataLog()
+        case .offlinePartitions: offlinePartitions()
+        case .underReplicatedPartitions: underReplicatedPartitions()
+        case .unopenedPartitions: unopenedPartitions()
+        case .damagedPartitions: damagedPartitions()
+        case .scrub: scrub()
+        case .uncleanablePartitions: uncleanablePartitions()
+        case .groupCoordinators: groupCoordinators()
+        case .transactionCoordinators: transactionCoordinators()
+        case .openTransactions: openTransactions()
+        case .diskSpace: diskSpace()
+        case .syncLatency: syncLatency()
+        case .diskMechanism: diskMechanism()
+        case .strayFolders: strayFolders()
+        case .groupLag: groupLag()
+        case .clock: clock()
+        case .settingsWithoutEffect: settingsWithoutEffect()
+        case .accessControl: accessControl()
+        case .unknownVariables: unknownVariables()
+        case .quorum: quorum()
+        case .fencedBrokers: fencedBrokers()
+        case .unreachableBrokers: unreachableBrokers()
+        case .underMinInSync: underMinInSync()
+        case .singleCopies: singleCopies()
+        case .unevenReplication: unevenReplication()
+        case .losses: losses()
+        case .clockSkew: clockSkew()
+        case .leaderBalance: leaderBalance()
+        }
+    }
+
+    var broker: String { "broker \(facts.view.node.id)" }
+    var folder: String { facts.view.node.dataDirectory }
+
+    func finding(
+        _ check: DoctorCheck, _ severity: Admin.Severity, _ subject: String, _ summary: String, _ remedy: String,
+        command: String = ""
+    ) -> Admin.Finding {
+        .with {
+            $0.check = check.rawValue
+            $0.severity = severity
+            $0.subject = subject
+            $0.summary = summary
+            $0.remedy = remedy
+            $0.command = command
+        }
+    }
+}
+
+// MARK: Partitions and groups
+
+extension Doctor {
+    private func uncleanablePartitions() -> [Admin.Finding] {
+        facts.shards.flatMap(\.uncleanable).map { partition, reason in
+            finding(
+                .uncleanablePartitions, .warning, "partition \(partition)",
+                "\(partition) cannot be compacted: \(reason). Its old records stay and take space.",
+                "The broker retries automatically; fix the cause named above.", command: "myelin doctor")
+        }
+    }
+
+    private func groupCoordinators() -> [Admin.Finding] {
+        let unloaded = facts.shards.flatMap(\.unloadedCoordinators).sorted()
+        return unloaded.map {
+            finding(
+                .groupCoordinators, .error, "partition \(OffsetsTopic.name)-\($0)",
+                "The group coordinator of \(OffsetsTopic.name)-\($0) is not loaded: its groups can neither join nor"
+                    + " commit.",
+                "Wait if the broker has just started; otherwise its log says why the partition cannot be replayed.")
+        }
+    }
+
+    private func transactionCoordinators() -> [Admin.Finding] {
+        facts.shards.flatMap(\.unloadedTransactionCoordinators).sorted().map {
+            finding(
+                .transactionCoordinators, .error, "partition \(TransactionStateTopic.name)-\($0)",
+                "The transaction coordinator of \(TransactionStateTopic.name)-\($0) is not loaded: its producers can"
+                    + " neither begin nor commit.",
+                "Wait if the broker has just started; otherwise its log says why the partition cannot be replayed.")
+        }
+    }
+
+    private func openTransactions() -> [Admin.Finding] {
+        facts.shards.flatMap(\.overdueTransactions).sorted { $0.id < $1.id }.map { transaction in
+            finding(
+                .openTransactions, .warning, "transactional id \(transaction.id)",
+                "The transaction of \(transaction.id) is \(transaction.state) past its time-out: consumers of"
+                    + " committed records wait behind it.",
+                "See which partitions it holds open, and whether they have leaders.",
+                command: "myelin txn describe \(transaction.id)")
+        }
+    }
+
+    /// Finds groups at risk of losing unread records: their oldest unread record is past half its retention time.
+    private func groupLag() -> [Admin.Finding] {
+        var endangered: [String: [(lag: Lag, topic: String, age: Int64, retention: Int64)]] = [:]
+        for (position, lag) in facts.lags where lag.recordCount > 0 {
+            let settings = PartitionSettings(facts.view.configs, topic: position.topic)
+            guard let retention = settings.log.retentionMilliseconds,
+                let age = lag.time.milliseconds(at: facts.view.wallClock), age > retention / 2
+            else { continue }
+            endangered[position.group, default: []].append((lag, position.topic, age, retention))
+        }
+        return endangered.sorted { $0.key < $1.key }.compactMap { group, lags in
+            guard let worst = lags.min(by: { $0.retention - $0.age < $1.retention - $1.age }) else { return nil }
+            let recordCount = lags.reduce(0) { $0 + $1.lag.recordCount }
+            return finding(
+                .groupLag, .warning, "group \(group)",
+                "Group \(group) has \(recordCount) unread records that retention is about to delete: the oldest of"
+                    + " \(worst.topic) is \(duration(worst.age)) old, and retention.ms is \(duration(worst.retention)).",
+                "Start its consumers or add some, lengthen retention.ms, or delete the group if nobody needs it.",
+                command: "myelin group lag \(group)")
+        }
+    }
+
+    func duration(_ milliseconds: Int64) -> String {
+        milliseconds < 7_200_000 ? "\(milliseconds / 1_000) s" : "\(milliseconds / 3_600_000) h"
+    }
+
+    private func clock() -> [Admin.Finding] {
+        let now = facts.view.wallClock
+        return facts.futureRecords.map { record in
+            let ahead = (record.timestamp.rawValue - now.rawValue) / 1_000
+            return finding(
+                .clock, .warning, "partition \(record.partition)",
+                "The newest record of \(record.partition) is \(ahead) s ahead of the broker's clock: retention keeps it"
+                    + " for too long, and lag in time is wrong.",
+                "Compare the clocks of broker and producers; message.timestamp.after.max.ms refuses such records.",
+                command: "timedatectl status")
+        }
+    }
+}
+
+// MARK: Settings
+
+extension Doctor {
+    private func accessControl() -> [Admin.Finding] {
+        let settings = facts.view.configs.settings
+        guard let policy = settings.accessPolicy, settings[.rpcEncryption] != .required else { return [] }
+        // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
+        if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
+        return [
+            finding(
+                .accessControl, .warning, broker,
+                "Access rules are set, but any client that reaches the RPC port can bypass them: callers need not prove that they"
+                    + " are nodes.", "Set myelin.rpc.tls to required on every node, a step at a time.",
+                command: "myelin config explain myelin.rpc.tls")
+        ]
+    }
+
+    private func settingsWithoutEffect() -> [Admin.Finding] { ignoredSettings() + settingsOfControllers() }
+
+    private func ignoredSettings() -> [Admin.Finding] {
+        let view = facts.view
+        let ofBroker = view.configs.brokerEntries()
+            .filter { $0.definition.effect == .none && !$0.isDefault }.map { (broker, $0.name) }
+        let ofTopics = view.image.topicsByName().flatMap { topic in
+            view.image.configEntries(of: .topic(topic.name))
+                .filter { SettingsTable.topic[$0.name]?.effect == SettingEffect.none }
+                .map { ("topic \(topic.name)", $0.name) }
+        }
+        return (ofBroker + ofTopics).map { subject, name in
+            finding(
+                .settingsWithoutEffect, .info, subject,
+                "\(name) is set and changes nothing: it is kept because clients send it.",
+                "Remove it, so that it misleads nobody.", command: "myelin config explain \(name)")
+        }
+    }
+
+    /// Finds controller settings that are set on this broker alone, where they have no effect. A standalone node is its
+    /// own controller and is exempt.
+    private func settingsOfControllers() -> [Admin.Finding] {
+        let configs = facts.view.configs
+        guard configs.settings[.quorumBootstrapServers] != nil else { return [] }
+        let entries = configs.brokerEntries().filter { entry in
+            entry.definition.effect == .onControllers && (entry.origin.isStatic || entry.origin == .dynamicBroker)
+        }
+        return entries.map { entry in
+            finding(
+                .settingsWithoutEffect, .info, broker,
+                "\(entry.name) is set on this broker, but only the controllers' value is used: here it changes nothing.",
+                "Set it for the whole cluster, or in the configuration of every controller.",
+                command: "myelin config alter --broker all --set \(entry.name)=\(entry.value ?? "VALUE")")
+        }
+    }
+
+    private func unknownVariables() -> [Admin.Finding] {
+        facts.view.node.settings.unknownVariables.map {
+            finding(
+                .unknownVariables, .info, "variable \($0)",
+                "The environment variable \($0) names no setting: it has no effect.",
+                "Correct its name or remove it.", command: "myelin config list")
+        }
+    }
+}

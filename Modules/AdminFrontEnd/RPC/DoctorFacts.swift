@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ControllerNode
+internal import Groups
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+internal import Telemetry
+internal import Transactions
+internal import WireProtocol
+
+/// What one shard tells the doctor.
+struct ShardFacts: Sendable {
+    /// `topic-index` of partitions whose log could not be opened.
+    let unopened: [String]
+    /// Partitions of `__consumer_offsets` that are not loaded.
+    let unloadedCoordinators: [PartitionIndex]
+    /// Partitions of `__transaction_state` that are not loaded.
+    let unloadedTransactionCoordinators: [PartitionIndex]
+    /// The transactions that are still open after their timeout, despite attempts to end them.
+    let overdueTransactions: [OverdueTransaction]
+    /// The partitions that fail to compact, with the reason. Only the cleaner's shard reports them.
+    let uncleanable: [(partition: String, reason: String)]
+    /// The size of the removed segments that are still on disk.
+    let removedByteCount: Int64
+    /// Durations of synchronizes by bucket of `Metric.histogramBounds`, not cumulative.
+    let synchronizeCounts: [UInt64]
+
+    init(_ shard: BrokerShard) {
+        unopened = shard.metrics.unopened.values.sorted()
+        unloadedCoordinators = shard.groups.filter { !$0.value.isLoaded }.map(\.key).sorted()
+        let transactions = shard.transactions.sorted { $0.key < $1.key }.map(\.value)
+        unloadedTransactionCoordinators = shard.transactions.filter { !$0.value.isLoaded }.map(\.key).sorted()
+        let wall = shard.wallClock
+        overdueTransactions = transactions.filter(\.isLoaded).flatMap { $0.coordinator.overdue(at: wall) }
+            .map { OverdueTransaction(id: $0.transactionalID.rawValue, state: $0.metadata.state.description) }
+        uncleanable = (shard.duties?.cleaner?.schedule.uncleanable ?? []).map { ($0.name, $0.reason.sentence) }
+        removedByteCount = shard.removedByteCount
+        synchronizeCounts = Array(shard.metrics.synchronizeLatency[0].counts)
+    }
+}
+
+/// A transaction that should have ended and has not.
+struct OverdueTransaction: Sendable {
+    let id: String
+    let state: String
+}
+
+/// A partition whose newest record has a timestamp in the future.
+struct FutureRecord: Sendable {
+    let partition: String
+    let timestamp: Timestamp
+}
+
+/// Everything the checks look at, gathered first, so that a check is a plain function of it.
+struct DoctorFacts: Sendable {
+    var view: NodeView
+    var shards: [ShardFacts]
+    var scrub: ScrubNumbers
+    var scrubIntervalMilliseconds: Int64
+    /// Nil if the file system does not report it.
+    var freeByteCount: Int64?
+    /// The size in bytes of each folder that belongs to no partition.
+    var strays: [String: Int64]
+    /// Nil for a disk that has only one I/O mechanism.
+    var diskChoice: DiskChoice?
+    /// The fault that put the metadata log out of service, if any.
+    var controllerFault: DiskFault?
+    var futureRecords: [FutureRecord] = []
+    /// The lag of the groups that this broker coordinates.
+    var lags: [(position: GroupPosition, lag: Lag)] = []
+    /// The state of the controller quorum, or nil if it was not requested.
+    var quorum: Result<Controller.QuorumInfoResponse, SubmitRefusal>?
+    /// The voters that this broker found to be silent or missing records.
+    var troubledVoters: [NodeID: VoterTrouble] = [:]
+    /// When an active controller last answered this broker.
+    var acknowledgedAt: Timestamp?
+
+    /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
+    var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }
+}
+
+extension AdminService {
+    /// - Parameters:
+    ///   - deep: Also reads records, for their newest timestamps and for the lag of groups.
+    ///   - localOnly: Skips the state of other brokers and of the controllers.
+    func doctorFacts(deep: Bool, localOnly: Bool) async -> DoctorFacts {
+        // Ask concurrently, so that the timeouts of hung nodes do not add up.
+        async let quorum = localOnly ? nil : quorumInfo()
+        async let troubledVoters = localOnly ? [:] : troubledVoters()
+        let view =
+            localOnly
+            ? await ownView()
+            : await view(includingPartitions: false, withinMilliseconds: PeerBrokers.promptMilliseconds)
+        let shards: [ShardFacts] = await ask { shard, reply in
+            shard.askAll({ $1(ShardFacts($0)) }, then: reply)
+        }
+        let (scrub, interval) = (observer.scrub, observer.scrubIntervalMilliseconds)
+        var facts: DoctorFacts = await ask { shard, reply in
+            reply(
+                DoctorFacts(
+                    view: view, shards: shards, scrub: scrub, scrubIntervalMilliseconds: interval,
+                    freeByteCount: shard.freeByteCount, strays: shard.strays,
+                    diskChoice: (shard.disk as? FileDisk)?.choice, controllerFault: shard.duties?.controller?.fault,
+                    acknowledgedAt: shard.duties?.membership?.acknowledgedAt.map {
+                        shard.wallClock.advanced(byMilliseconds: -shard.now.milliseconds(since: $0))
+                    }))
+        }
+        (facts.quorum, facts.troubledVoters) = await (quorum, troubledVoters)
+        guard deep else { return facts }
+        facts.futureRecords = await futureRecords()
+        facts.lags = await observer.lag().lags
+        return facts
+    }
+
+    private func futureRecords() async -> [FutureRecord] {
+        await ask { shard, reply in
+            shard.askAll({ $0.futureRecords(reply: $1) }) { (found: [[FutureRecord]]) in
+                reply(found.flatMap(\.self).sorted { $0.partition < $1.partition })
+            }
+        }
+    }
+}
+
+extension BrokerShard {
+    /// Finds records with a timestamp in the future, checking one partition per turn of the loop.
+    fileprivate func futureRecords(reply: @escaping ([FutureRecord]) -> Void) {
+        lookForFuture(in: partitions.keys.sorted()[...], [], reply: reply)
+    }
+
+    private func lookForFuture(
+        in rest: ArraySlice<PartitionID>, _ found: [FutureRecord], reply: @escaping ([FutureRecord]) -> Void
+    ) {
+        guard let id = rest.first else { return reply(found) }
+        let goOn = { [self] (found: [FutureRecord]) in
+            schedule(afterMilliseconds: 0) { [self] in lookForFuture(in: rest.dropFirst(), found, reply: reply) }
+            return
+        }
+        guard let partition = partitions[id] else { return goOn(found) }
+        let limit = wallClock.advanced(byMilliseconds: Doctor.clockToleranceMilliseconds)
+        let bound = partition.highWatermark
+        warming({ [self] () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }
+        }) { youngest in
+            guard case .success(let record?) = youngest, record.timestamp > limit else { return goOn(found) }
+            goOn(
+                found + [
+                    FutureRecord(partition: "\(partition.topic)-\(id.index)", timestamp: record.timestamp)
+                ])
+        }
+    }
+}

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import WireProtocol
+
+extension AdminService {
+    func doctor(_ request: Admin.DoctorRequest) async throws -> Admin.DoctorResponse {
+        let checks = try checks(named: request.checks)
+        let findings = await diagnosis(
+            by: checks, countsByBroker: checks.contains(.fencedBrokers), localOnly: request.localOnly,
+            withinMilliseconds: Self.examinationMilliseconds
+        ).findings
+        return .with {
+            // Sort by severity, worst first, and then by the order of the checks.
+            $0.findings = findings.enumerated().sorted {
+                ($1.element.severity.rawValue, $0.offset) < ($0.element.severity.rawValue, $1.offset)
+            }.map(\.element)
+            $0.checksRun = checks.map(\.rawValue)
+        }
+    }
+
+    /// How long another broker may take to run its checks. The command line tool waits longer.
+    private static let examinationMilliseconds: Int64 = 8_000
+
+    private func diagnosis(
+        by checks: [DoctorCheck], countsByBroker: Bool, localOnly: Bool, withinMilliseconds milliseconds: Int64
+    ) async -> Diagnosis {
+        let own = checks.filter { !$0.isOfCluster }
+        async let others =
+            localOnly ? [:] : examinations(by: own, in: await image(), withinMilliseconds: milliseconds)
+        let facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
+        let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
+        let wanted = checks.filter { !($0.isOfCluster && localOnly) }
+        return Diagnosis(doctor: doctor, checks: wanted, others: await others)
+    }
+
+    private func examinations(
+        by checks: [DoctorCheck], in image: MetadataImage, withinMilliseconds milliseconds: Int64
+    ) async -> [NodeID: Result<Admin.DoctorResponse, RPCError>] {
+        guard !checks.isEmpty else { return [:] }
+        // Send no names to mean all checks, because an older broker would refuse a name that it does not know.
+        let isEvery = checks == DoctorCheck.allCases.filter { !$0.isOfCluster }
+        let names = isEvery ? [] : checks.map(\.rawValue)
+        return await peers.askEach(
+            image.peers(of: identity.id), in: image, Admin.doctor, withinMilliseconds: milliseconds
+        ) { _ in .with { ($0.checks, $0.localOnly) = (names, true) } }
+    }
+
+    private func checks(named names: [String]) throws(RPCError) -> [DoctorCheck] {
+        for name in names where DoctorCheck(rawValue: name) == nil {
+            let known = DoctorCheck.allCases.map(\.rawValue)
+            let nearest = Spelling.nearest(to: name, among: known)
+            throw RPCError(
+                .invalidRequest, "there is no check '\(name)'",
+                remedy: nearest.map { "Did you mean '\($0)'?" } ?? "There are \(known.joined(separator: ", ")).")
+        }
+        return DoctorCheck.allCases.filter { names.isEmpty || names.contains($0.rawValue) }
+    }
+
+    func health(_ request: Admin.HealthRequest) async -> Admin.HealthResponse {
+        let decisive = DoctorCheck.allCases.filter { $0.decidesHealth && !($0.isOfCluster && request.localOnly) }
+        let diagnosis = await diagnosis(
+            by: decisive, countsByBroker: false, localOnly: request.localOnly,
+            withinMilliseconds: PeerBrokers.promptMilliseconds)
+        let findings = diagnosis.findings
+        let checks = decisive.map { check in
+            diagnosis.doctor.isKnown(check)
+                ? Admin.HealthCheck(check, findings.filter { $0.check == check.rawValue })
+                : .unknown(check, diagnosis.doctor.memoryAge)
+        }
+        return .with {
+            $0.checks = checks
+            $0.status = checks.map(\.status).max { $0.rawValue < $1.rawValue } ?? .healthy
+        }
+    }
+}
+
+/// What this broker and the others have found.
+private struct Diagnosis {
+    let doctor: Doctor
+    let checks: [DoctorCheck]
+    let others: [NodeID: Result<Admin.DoctorResponse, RPCError>]
+
+    /// The findings in the order of the checks. Within a check, this broker comes first, then the others by id.
+    var findings: [Admin.Finding] {
+        let unreachable = Set(doctor.facts.view.unreachable.map(\.nodeID))
+        let others = others.sorted { $0.key < $1.key }.flatMap { id, answer -> [Admin.Finding] in
+            switch answer {
+            case .success(let response): response.findings
+            case .failure(let error): unreachable.contains(id) ? [] : [.unexamined(id, error)]
+            }
+        }
+        return checks.flatMap { check in
+            (doctor.isKnown(check) ? doctor.findings(of: check) : []) + others.filter { $0.check == check.rawValue }
+        } + others.filter { finding in !checks.contains { $0.rawValue == finding.check } }
+    }
+}
+
+extension Admin.Finding {
+    /// The finding for a broker that did not answer, so that its silence is not mistaken for health.
+    fileprivate static func unexamined(_ id: NodeID, _ error: RPCError) -> Self {
+        .with {
+            $0.check = DoctorCheck.unreachableBrokers.rawValue
+            $0.severity = .error
+            $0.subject = "broker \(id)"
+            $0.summary = "Broker \(id) did not run its checks: \(error.message)."
+            $0.remedy = "Look at its log, or run the doctor against that broker."
+        }
+    }
+}
+
+extension Admin.HealthCheck {
+    /// A check whose result is unknown because no controller is active.
+    fileprivate static func unknown(_ check: DoctorCheck, _ age: String) -> Self {
+        .with {
+            $0.name = check.rawValue
+            $0.summary = "Not known\(age): no controller is active."
+        }
+    }
+
+    /// Summarizes a check by its worst finding.
+    fileprivate init(_ check: DoctorCheck, _ findings: [Admin.Finding]) {
+        self.init()
+        name = check.rawValue
+        guard let worst = findings.max(by: { $0.severity.rawValue < $1.severity.rawValue }) else {
+            status = .healthy
+            summary = check.healthySentence
+            return
+        }
+        status = worst.severity.rawValue >= Admin.Severity.error.rawValue ? .unhealthy : .degraded
+        summary = findings.count > 1 ? "\(worst.summary) (\(findings.count - 1) more.)" : worst.summary
+        remedy = worst.remedy
+    }
+}
+
+extension DoctorCheck {
+    fileprivate var healthySentence: String {
+        switch self {
+        case .logDirectory: "The data folder takes writes."
+        case .metadataLog: "The metadata log takes changes."
+        case .offlinePartitions: "Every partition has a leader."
+        case .underReplicatedPartitions: "Every partition has all of its replicas in sync."
+        case .unopenedPartitions: "Every log is open."
+        case .damagedPartitions: "No damage is known."
+        case .scrub: "All stored bytes are checked in time."
+        case .uncleanablePartitions: "Compaction is not held up."
+        case .groupCoordinators: "Every group coordinator is loaded."
+        case .transactionCoordinators: "Every transaction coordinator is loaded."
+        case .openTransactions: "No transaction is open past its time-out."
+        case .diskSpace: "There is room on the disk."
+        case .syncLatency: "Syncs to disk are fast."
+        case .diskMechanism: "The disk runs as it should."
+        case .strayFolders: "Every folder belongs to a partition."
+        case .groupLag: "No group is about to lose records that it has not read."
+        case .clock: "No record is from the future."
+        case .settingsWithoutEffect: "Every configured setting has an effect."
+        case .unknownVariables: "Every variable names a setting."
+        case .accessControl: "Access rules, where there are any, apply to every client."
+        case .quorum: "The controllers have a leader and keep up."
+        case .fencedBrokers: "No broker is fenced."
+        case .unreachableBrokers: "Every broker answers."
+        case .underMinInSync: "Every partition takes acks=all."
+        case .singleCopies: "No replicated partition is down to one copy."
+        case .unevenReplication: "The partitions of each topic have equally many replicas."
+        case .losses: "No records were lost in an unclean election."
+        case .clockSkew: "The clocks agree."
+        case .leaderBalance: "Leadership is balanced."
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaFrontEnd
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import Transport
+internal import WireProtocol
+
+/// Logins over our own RPC: the same exchange as on SASL listeners, in calls of `Admin.authenticate`.
+extension BrokerShard {
+    /// Whether a client that has logged in could do so again now.
+    func knows(_ client: ClientIdentity) -> Bool {
+        guard case .sasl(let mechanism) = client.proof else { return true }
+        return knows(client.principal, by: mechanism)
+    }
+
+    /// Handles one step of a caller's SASL exchange.
+    func authenticate(_ call: RPCCall) {
+        let request: Authentication.AuthenticateRequest
+        do throws(DecodeError) { request = try call.request.decoded() } catch {
+            return call.fail(RPCError(.invalidRequest, "the request does not decode: \(error)"))
+        }
+        let served = node.settings.mechanisms(of: call.isEncrypted ? .saslSSL : .saslPlaintext)
+        guard let mechanism = served.first(where: { $0.rawValue == request.mechanism }) else {
+            return call.fail(
+                RPCError(
+                    .refused, "the mechanism '\(request.mechanism)' is not enabled here",
+                    remedy: "Use \(served.map(\.rawValue).joined(separator: " or "))."))
+        }
+        var server = call.exchange ?? SaslServer(mechanism, nonce: SaslNonce.make())
+        call.exchange = nil
+        guard server.mechanism == mechanism else {
+            return proceed(LoginWorker.Answer(step: .refused(user: nil, .malformed)), mechanism, call)
+        }
+        guard mechanism.revealsSecret else {
+            let step = server.receive(request.message.array, knowing: image.security)
+            if case .challenge = step { call.exchange = server }
+            return proceed(LoginWorker.Answer(step: step), mechanism, call)
+        }
+        let isTaken = kafka.shared.logins?.receive(request.message.array, by: server, for: self) { shard, checked in
+            shard.proceed(checked, mechanism, call)
+        }
+        if isTaken != true { call.fail(RPCError(.overloaded, "too many logins are in progress", remedy: "Try again.")) }
+    }
+
+    private func proceed(_ checked: LoginWorker.Answer, _ mechanism: SaslMechanism, _ call: RPCCall) {
+        switch judge(checked, by: mechanism, of: call.client) {
+        case .challenge(let message): call.respond(Payload(.answer(message, isComplete: false)))
+        case .loggedIn(let user, let message, let milliseconds):
+            call.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
+            call.respond(Payload(.answer(message, isComplete: true)))
+        case .refused:
+            // Every failure gets the same message, after a delay that slows down password guessing.
+            schedule(afterMilliseconds: Self.refusalMilliseconds) {
+                call.fail(
+                    RPCError(
+                        .unauthorized, "the login failed", remedy: "Check the user, the password and the mechanism."))
+            }
+        }
+    }
+}
+
+extension Message where Self == Authentication.AuthenticateResponse {
+    fileprivate static func answer(_ message: [UInt8], isComplete: Bool) -> Self {
+        .with { ($0.message, $0.isComplete) = (SharedBytes(message), isComplete) }
+    }
+}

@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import ControllerNode
+internal import KafkaFrontEnd
+internal import Primitives
+internal import Shard
+internal import Transport
+internal import WireProtocol
+
+extension BrokerShard {
+    /// How long the active controller may take to describe the quorum.
+    private static let quorumMilliseconds = PeerBrokers.promptMilliseconds
+
+    /// Gets the state of the quorum. Any shard may call this.
+    func quorumInfo(then continuation: @escaping (Result<Controller.QuorumInfoResponse, SubmitRefusal>) -> Void) {
+        ask(
+            Self.controllerShard,
+            { shard, reply in
+                if let client = shard.duties?.controllerPort as? ControllerClient {
+                    return client.quorumInfo(withinMilliseconds: Self.quorumMilliseconds, reply: reply)
+                }
+                guard let own = shard.duties?.controller?.quorum.quorumInfo(), own.refusal == nil else {
+                    return reply(.failure(.unavailable(nil)))
+                }
+                reply(.success(own))
+            }, then: continuation)
+    }
+
+    /// Changes the voters. Any shard may call this.
+    ///
+    /// A standalone node refuses, because its controller cannot have peers unless it runs as a separate process.
+    func changeQuorum(_ request: LeaderRequest, then continuation: @escaping (Result<Done, SubmitRefusal>) -> Void) {
+        ask(
+            Self.controllerShard,
+            { shard, reply in
+                guard let client = shard.duties?.controllerPort as? ControllerClient else {
+                    let reason = "this node is its own cluster: its controller is part of it and stays alone"
+                    return reply(.failure(.illegalVoterChange(reason)))
+                }
+                client.changeQuorum(request) { reply($0.map { _ in Done() }) }
+            }, then: continuation)
+    }
+}
+
+/// Why a controller does not do its part.
+enum VoterTrouble: Sendable {
+    case silent(RPCError)
+    /// The controller is active but lacks committed records, which means that its data folder is new.
+    case lacksRecords(end: Offset, known: Offset)
+}
+
+extension AdminService {
+    func quorumInfo() async -> Result<Controller.QuorumInfoResponse, SubmitRefusal> {
+        await ask { $0.quorumInfo(then: $1) }
+    }
+
+    /// The quorum as its leader sees it; without one, what this broker was told last.
+    func lastKnownQuorum() async -> Controller.QuorumInfoResponse {
+        if case .success(let quorum) = await quorumInfo() { return quorum }
+        return await leaderlessQuorum()
+    }
+
+    func leaderlessQuorum() async -> Controller.QuorumInfoResponse {
+        await ask { shard, reply in
+            reply((shard.duties?.controllerPort as? ControllerClient)?.leaderlessQuorum ?? .with { $0.leader = .none })
+        }
+    }
+
+    /// Probes each voter directly, because the active controller's view of the others is seconds old.
+    func troubledVoters() async -> [NodeID: VoterTrouble] {
+        let voters = await leaderlessQuorum().voters.map(\.endpoint).filter { !$0.host.isEmpty }
+        return await withTaskGroup(of: (NodeID, VoterTrouble?).self) { group in
+            for voter in voters { group.addTask { [self] in (voter.nodeID, await trouble(of: voter)) } }
+            var troubles: [NodeID: VoterTrouble] = [:]
+            for await (id, trouble) in group { troubles[id] = trouble }
+            return troubles
+        }
+    }
+
+    private func trouble(of voter: Controller.ControllerEndpoint) async -> VoterTrouble? {
+        let client = RPCClient(
+            address: NetworkAddress(host: voter.host, port: Int(voter.port)),
+            hello: .node(identity.id, role: .broker, clusterID: identity.clusterID, wants: .controller),
+            connectMilliseconds: PeerBrokers.promptMilliseconds, loop: shards.loops[BrokerShard.controllerShard])
+        do throws(RPCError) {
+            let known = await ask { $1($0.imageOffset) }
+            let quorum = try await client.call(
+                Controller.quorumInfo, .init(), deadlineMilliseconds: PeerBrokers.promptMilliseconds)
+            // A standby controller refuses the call, which still shows that it is running.
+            guard quorum.refusal == nil,
+                let active = quorum.voters.first(where: { $0.endpoint.nodeID == quorum.leader }),
+                active.logEndOffset < known
+            else { return nil }
+            return .lacksRecords(end: active.logEndOffset, known: known)
+        } catch {
+            return .silent(error)
+        }
+    }
+
+    /// The voters and then the observers, each sorted by id.
+    func controllers(_ quorum: Controller.QuorumInfoResponse) -> [Admin.ControllerInfo] {
+        let active = (quorum.voters + quorum.observers).first { $0.endpoint.nodeID == quorum.leader }
+        func info(_ replica: Controller.QuorumReplica, isVoter: Bool) -> Admin.ControllerInfo {
+            .with {
+                $0.nodeID = replica.endpoint.nodeID
+                // A voter without an address is the controller of a standalone node.
+                let unnamed = isVoter ? rpcEndpoints : []
+                $0.endpoints = replica.endpoint.host.isEmpty ? unnamed : [Admin.Endpoint(replica.endpoint)]
+                $0.isActive = replica.endpoint.nodeID == quorum.leader
+                $0.isVoter = isVoter
+                $0.term = quorum.term
+                $0.logEndOffset = replica.logEndOffset
+                $0.directoryID = replica.directory == .zero ? "" : "\(replica.directory)"
+                guard !$0.isActive else { return }
+                $0.lagRecordCount = active.map { max(0, $0.logEndOffset.distance(from: replica.logEndOffset)) } ?? -1
+                $0.lastContactMilliseconds = active.flatMap(replica.silenceMilliseconds) ?? -1
+            }
+        }
+        return quorum.voters.map { info($0, isVoter: true) } + quorum.observers.map { info($0, isVoter: false) }
+    }
+
+    func voterChange(_ request: Admin.VoterChangeRequest) async throws -> Admin.VoterChangeResponse {
+        let quorum = try await knownQuorum()
+        let change = try leaderRequest(request, quorum)
+        let result: Result<Done, SubmitRefusal> = await ask { $0.changeQuorum(change, then: $1) }
+        if case .failure(let refusal) = result { throw RPCError(refusal) }
+        let after = try await knownQuorum()
+        return .with { $0.controllers = controllers(after) }
+    }
+
+    private func knownQuorum() async throws(RPCError) -> Controller.QuorumInfoResponse {
+        do throws(SubmitRefusal) { return try await quorumInfo().get() } catch { throw RPCError(error) }
+    }
+
+    private func leaderRequest(
+        _ request: Admin.VoterChangeRequest, _ quorum: Controller.QuorumInfoResponse
+    ) throws(RPCError) -> LeaderRequest {
+        let known = quorum.voters + quorum.observers
+        let directory = try directory(of: request, among: known)
+        switch request.action {
+        case .unspecified:
+            throw RPCError(.invalidRequest, "the request does not say whether to add, remove or move a voter")
+        case .add:
+            return .addVoter(
+                .with {
+                    $0.endpoint = Controller.ControllerEndpoint(request.nodeID, host: request.host, port: request.port)
+                    $0.directory = directory
+                    $0.validateOnly = request.validateOnly
+                })
+        case .remove:
+            return .removeVoter(
+                .with {
+                    $0.nodeID = request.nodeID
+                    $0.directory = directory
+                    $0.validateOnly = request.validateOnly
+                })
+        case .move:
+            return .moveVoter(
+                .with {
+                    $0.endpoint = Controller.ControllerEndpoint(request.nodeID, host: request.host, port: request.port)
+                    $0.directory = directory
+                    $0.validateOnly = request.validateOnly
+                })
+        }
+    }
+
+    private func directory(
+        of request: Admin.VoterChangeRequest, among known: [Controller.QuorumReplica]
+    ) throws(RPCError) -> TopicID {
+        let mine = known.filter { $0.endpoint.nodeID == request.nodeID }.map(\.directory)
+        if !request.directoryID.isEmpty {
+            guard let named = mine.first(where: { "\($0)" == request.directoryID }) else {
+                throw RPCError(
+                    .notFound, "no controller \(request.nodeID) has the data folder \(request.directoryID)",
+                    remedy: "'myelin cluster controllers' lists the controllers.")
+            }
+            return named
+        }
+        guard let only = mine.first else {
+            let seeControllers = "'myelin cluster controllers' lists the controllers."
+            throw RPCError(
+                .notFound, "no controller \(request.nodeID) follows the quorum",
+                remedy: request.action == .add ? "Start it first; \(seeControllers)" : seeControllers)
+        }
+        guard mine.count == 1 else {
+            throw RPCError(
+                .refused, "\(mine.count) controllers have the id \(request.nodeID)",
+                remedy: "Choose one with --directory; 'myelin cluster controllers' shows them.")
+        }
+        return only
+    }
+}
+
+extension Admin.Endpoint {
+    fileprivate init(_ endpoint: Controller.ControllerEndpoint) {
+        self.init()
+        (listenerName, host, port, securityProtocol) = ("RPC", endpoint.host, endpoint.port, "PLAINTEXT")
+    }
+}
+
+extension RPCError {
+    init(_ refusal: SubmitRefusal) {
+        self.init(kafka: refusal.kafkaCode, refusal.description)
+    }
+}
+
+extension Controller.QuorumReplica {
+    /// How long the active controller has not heard from this one, by its own clock, or nil if it never has.
+    func silenceMilliseconds(at active: Controller.QuorumReplica) -> Int64? {
+        guard lastFetchTimestamp >= Timestamp(0) else { return nil }
+        return max(0, active.lastFetchTimestamp.rawValue - lastFetchTimestamp.rawValue)
+    }
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import Governance
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import WireProtocol
+
+extension AdminService {
+    func quotaList(_ request: Admin.QuotaListRequest) async -> Admin.QuotaListResponse {
+        let image = await image()
+        let standings = identity.tenants.standings(in: image)
+        return .with {
+            $0.quotas = image.quotas().map { entity, limits in
+                .with {
+                    $0.entity = entity.parts
+                    $0.limits = limits.map { key, limit in
+                        let used = entity.tenant.flatMap { standings[TenantQuotaID(key, of: $0)]?.used }
+                        return .with { ($0.key, $0.limit, $0.used) = (key.rawValue, limit, used?.rounded()) }
+                    }
+                }
+            }
+        }
+    }
+
+    func quotaReport(_ request: Admin.QuotaReportRequest) -> Admin.QuotaReportResponse {
+        identity.tenants.receive(request.report, from: NodeID(request.brokerID))
+        return Admin.QuotaReportResponse()
+    }
+
+    func quotaAlter(_ request: Admin.QuotaAlterRequest) async throws -> Admin.QuotaAlterResponse {
+        try requireSome(request.changes, "quota")
+        let entity = try QuotaEntity(request.entity)
+        let changes = request.changes.map { AlterClientQuotas.Change($0.key, limit: $0.limit) }
+        let alteration = AlterClientQuotas.Alteration(entity, changes)
+        let outcomes = try await command(AlterClientQuotas([alteration], validateOnly: request.validateOnly))
+        if case .failure(let refusal)? = outcomes.first {
+            throw RPCError(kafka: refusal.kafkaCode, refusal.description)
+        }
+        return Admin.QuotaAlterResponse()
+    }
+}
+
+extension QuotaEntity {
+    /// The type of entity that our RPC has besides Kafka's.
+    private static let tenantType = "tenant"
+
+    fileprivate init(_ parts: [Admin.QuotaEntityPart]) throws(RPCError) {
+        do throws(QuotaFilterRefusal) {
+            try self.init(kafkaParts: parts.filter { $0.type != Self.tenantType }.map { ($0.type, $0.name) })
+        } catch {
+            throw RPCError(kafka: .invalidRequest, error.message)
+        }
+        for part in parts where part.type == Self.tenantType {
+            guard tenant == nil, let name = part.name else {
+                throw RPCError(kafka: .invalidRequest, "name exactly one tenant: there is no default for tenants")
+            }
+            tenant = name
+        }
+    }
+
+    fileprivate var parts: [Admin.QuotaEntityPart] {
+        if let tenant { return [.with { ($0.type, $0.name) = (Self.tenantType, tenant) }] }
+        return kafkaParts.map { type, name in .with { ($0.type, $0.name) = (type.rawValue, name) } }
+    }
+}

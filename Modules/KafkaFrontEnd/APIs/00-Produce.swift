@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+
+extension BrokerShard {
+    /// The general path. Most requests name one partition, and after the first they take a `ProduceRoute` instead.
+    func produce(_ request: ProduceRequest, _ context: RequestContext) {
+        charge(context.byteCount, to: context.rates, of: context.connection)
+        let gate = gate(for: context)
+        defer { gate?.tell() }
+        let refusal = request.transactionalID.flatMap { gate?.refusal(.write, .transactionalID, $0) }
+        var items: [(id: PartitionID?, item: ProducedRecords)] = []
+        for topic in request.topicData {
+            let refusal = refusal ?? gate?.refusal(.write, topic: topic.name, topic.topicID)
+            for partition in topic.partitionData {
+                let resolved = refusal.map { .refused($0) } ?? resolve(partition.index, of: topic, context)
+                let records = records(
+                    partition.records, to: resolved,
+                    expectedEnd: partition.expectedEndOffset == -1 ? nil : Offset(partition.expectedEndOffset),
+                    in: request, version: context.version, rates: context.rates, of: context.connection)
+                items.append((records.resolved.id, records))
+            }
+        }
+        if items.count == 1, let id = items[0].id { addRoute(for: request, to: id, context) }
+        append(items) { [self] answers in answerProduce(request, answers, context) }
+    }
+
+    /// Charges the client for what it sent. If it exceeds its quota, the connection is muted now rather than after the
+    /// response. Otherwise all requests that arrive meanwhile would be accepted at once and add up to one long wait.
+    func charge(_ byteCount: Int, to rates: ClientRates?, of connection: KafkaConnection) {
+        let wait = rates?.produce?.use(Double(byteCount), at: now) ?? 0
+        if wait > 0 { connection.mute(forNanoseconds: wait) }
+    }
+
+    func records(
+        _ bytes: SharedBytes?, to resolved: ResolvedPartition, expectedEnd: Offset? = nil, in request: ProduceRequest,
+        version: Int16, rates: ClientRates?, of connection: KafkaConnection
+    ) -> ProducedRecords {
+        ProducedRecords(
+            resolved: resolved, bytes: bytes, acks: RequiredAcks(rawValue: request.acks), expectedEnd: expectedEnd,
+            timeoutMilliseconds: Int64(max(0, request.timeoutMs)), transactionalID: request.transactionalID,
+            version: version, client: authorizer == nil ? nil : connection.client,
+            principal: usage == nil ? "" : connection.client.principal.name, requestRate: rates?.request)
+    }
+
+    private func resolve(
+        _ index: Int32, of topic: ProduceRequest.TopicProduceData, _ context: RequestContext
+    ) -> ResolvedPartition {
+        context.version >= 13 ? resolve(topic.topicID, index) : resolve(topic.name, index)
+    }
+
+    func answerProduce(
+        _ request: ProduceRequest, _ answers: [Result<ProducedBatch, ProduceFailure>], _ context: RequestContext
+    ) {
+        let wait = context.rates?.produce?.waitNanoseconds(at: now) ?? 0
+        guard request.acks != 0 else {
+            // With acks=0, only closing the connection can report an error. The client then refreshes its metadata.
+            let failures = answers.compactMap(\.failure)
+            for failure in failures { kafka.metrics.rejectedBatch(failure.kafkaCode) }
+            if !failures.isEmpty { context.connection.stream?.close() }
+            respondNothing(to: context, errorCode: (failures.first?.kafkaCode ?? .none).rawValue)
+            if let rates = context.rates {
+                mute(context, Throttle(rates, wait, for: .producerByteRate, at: now))
+            }
+            return
+        }
+        var response = ProduceResponse()
+        var leaders = CurrentLeaders()
+        var next = 0
+        response.responses.reserveCapacity(request.topicData.count)
+        for topic in request.topicData {
+            var topicResponse = ProduceResponse.TopicProduceResponse()
+            topicResponse.name = topic.name
+            topicResponse.topicID = topic.topicID
+            topicResponse.partitionResponses.reserveCapacity(topic.partitionData.count)
+            for partition in topic.partitionData {
+                let answer = answers[next]
+                var one = partitionResponse(partition.index, answer, version: context.version)
+                if context.version >= 10, let code = answer.failure?.kafkaCode,
+                    let leader = leaders.leader(
+                        of: resolve(partition.index, of: topic, context), refused: code, by: self)
+                {
+                    one.currentLeader = ProduceResponse.LeaderIdAndEpoch(leader)
+                }
+                topicResponse.partitionResponses.append(one)
+                next += 1
+            }
+            response.responses.append(topicResponse)
+        }
+        response.nodeEndpoints = leaders.endpoints(reachedBy: context.connection, on: self)
+            .map { ProduceResponse.NodeEndpoint($0) }
+        respond(response, to: context, waitNanoseconds: wait, for: .producerByteRate)
+    }
+
+    private func partitionResponse(
+        _ index: Int32, _ answer: Result<ProducedBatch, ProduceFailure>, version: Int16
+    ) -> ProduceResponse.PartitionProduceResponse {
+        var response = ProduceResponse.PartitionProduceResponse()
+        response.index = index
+        switch answer {
+        case .success(let batch):
+            response.baseOffset = batch.baseOffset.rawValue
+            response.logAppendTimeMs = batch.logAppendTime.rawValue
+            response.logStartOffset = batch.logStartOffset.rawValue
+        case .failure(let failure):
+            kafka.metrics.rejectedBatch(failure.kafkaCode)
+            response.errorCode = failure.kafkaCode.rawValue
+            response.baseOffset = -1
+            switch failure {
+            // The Java producer keeps retrying the batch until it learns the log start offset.
+            case .refused(.unknownProducer(_, _, let logStart)): response.logStartOffset = logStart.rawValue
+            case .refused(.endOffsetChanged(let end)): response.baseOffset = end.rawValue
+            default: break
+            }
+            if version >= 8 {
+                response.errorMessage = failure.message
+                response.recordErrors = failure.recordErrors.map { index, reason in
+                    var record = ProduceResponse.BatchIndexAndErrorMessage()
+                    record.batchIndex = Int32(index)
+                    record.batchIndexErrorMessage = reason
+                    return record
+                }
+            }
+        }
+        return response
+    }
+}
+
+extension Result {
+    fileprivate var failure: Failure? {
+        if case .failure(let failure) = self { return failure }
+        return nil
+    }
+}

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Governance
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+
+extension BrokerShard {
+    func fetch(_ request: FetchRequest, _ context: RequestContext) {
+        // Replicas use the framed RPC, so a client that claims to be a replica is refused (CVE-2018-1288).
+        guard request.replicaID < 0, request.replicaState.replicaID < 0 else {
+            return refuseFetch(.clusterAuthorizationFailed, context)
+        }
+        let usesTopicIDs = context.version >= 13
+        let targets = request.topics.flatMap { topic in
+            topic.partitions.map { FetchTarget($0, of: topic, usesTopicID: usesTopicIDs) }
+        }
+        let forgotten = request.forgottenTopicsData.flatMap { topic in
+            topic.partitions.map {
+                (usesTopicIDs ? FetchTopic.id(topic.topicID) : .name(topic.topic), PartitionIndex($0))
+            }
+        }
+        do throws(FetchSessions.Refusal) {
+            let fetch =
+                context.version < 7 || !targets.allSatisfy(\.topic.canExist)
+                ? .sessionless(targets)
+                : try kafka.sessions.begin(
+                    session: request.sessionID, epoch: request.sessionEpoch, targets: targets, forgotten: forgotten,
+                    usesTopicIDs: usesTopicIDs, at: now)
+            let poll = LongPoll(shard: self, context: context, request: request, fetch: fetch)
+            poll.read()
+        } catch {
+            refuseFetch(error.kafkaCode, context)
+        }
+    }
+
+    private func refuseFetch(_ code: ErrorCode, _ context: RequestContext) {
+        var response = FetchResponse()
+        response.errorCode = code.rawValue
+        respond(response, records: [], to: context)
+    }
+}
+
+extension FetchTopic {
+    /// Whether the name is short enough for a topic. Sessions store no longer names, which would waste memory.
+    fileprivate var canExist: Bool {
+        guard case .name(let name) = self else { return true }
+        return name.utf8.count <= TopicName.byteCountMax
+    }
+}
+
+extension FetchTarget {
+    init(
+        _ partition: FetchRequest.FetchPartition, of topic: FetchRequest.FetchTopic, usesTopicID: Bool
+    ) {
+        self.init(
+            topic: usesTopicID ? .id(topic.topicID) : .name(topic.topic), index: PartitionIndex(partition.partition),
+            fetchOffset: Offset(partition.fetchOffset), byteCountMax: max(0, Int(partition.partitionMaxBytes)),
+            currentLeaderEpoch: LeaderEpoch(partition.currentLeaderEpoch),
+            lastFetchedEpoch: LeaderEpoch(partition.lastFetchedEpoch))
+    }
+}
+
+/// A fetch request that is answered when enough bytes are available or its wait time has passed.
+final class LongPoll {
+    private typealias Outcome = FetchWatch.Outcome
+
+    /// The partitions of the request that one shard owns, and its latest report about them.
+    private struct Part {
+        let shard: Int
+        let places: [Int]
+        var report: FetchWatch.Report?
+    }
+
+    private let shard: BrokerShard
+    private let context: RequestContext
+    private let request: FetchRequest
+    private let fetch: FetchSessions.Fetch
+    private var addresses: [ResolvedPartition] = []
+    /// The generation of the access rules that `addresses` were checked against.
+    private var securityGeneration: UInt64 = 0
+    private var deadlineTimer: TimerID?
+    private let deadline: Instant
+    private var isDone = false
+    private var parts: [Part] = []
+    /// Counts the calls of `read`, so that the reports of an earlier one are ignored.
+    private var attempt = 0
+
+    init(shard: BrokerShard, context: RequestContext, request: FetchRequest, fetch: FetchSessions.Fetch) {
+        self.shard = shard
+        self.context = context
+        self.request = request
+        self.fetch = fetch
+        let wait = min(Int64(max(0, request.maxWaitMs)), shard.limits.fetchWaitMillisecondsMax)
+        deadline = shard.now.advanced(byMilliseconds: wait)
+        lookUpAddresses()
+    }
+
+    private func lookUpAddresses() {
+        securityGeneration = shard.kafka.securityGeneration
+        let gate = shard.gate(for: context)
+        addresses = fetch.targets.map { target in
+            switch target.topic {
+            case .id(let id):
+                gate?.refusal(.read, topic: nil, id).map { .refused($0) } ?? shard.resolve(id, target.index.rawValue)
+            case .name(let name):
+                gate?.refusal(.read, .topic, name).map { .refused($0) } ?? shard.resolve(name, target.index.rawValue)
+            }
+        }
+        gate?.tell()
+    }
+
+    /// From version 11 on, a consumer can send its rack and read from a follower (KIP-392).
+    private var reader: RecordReader {
+        RecordReader(
+            mayReadFollower: context.version >= 11, readsCommitted: readsCommitted,
+            rack: request.rackID.isEmpty ? nil : request.rackID, deadline: deadline)
+    }
+
+    private var readsCommitted: Bool { request.isolationLevel == 1 }
+
+    private var byteCountMax: Int {
+        let asked = min(max(0, Int(request.maxBytes)), shard.limits.fetchByteCountMax)
+        // A response never exceeds the burst size of the client's quota, except for its first batch.
+        guard let fetch = context.rates?.fetch else { return asked }
+        return Int(min(Double(asked), fetch.burst))
+    }
+    private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
+
+    /// Has each shard read its partitions. The fetch is answered when all have reported and there is enough.
+    func read() {
+        endWatches()
+        // The client may have lost its permission while it was waiting.
+        if securityGeneration != shard.kafka.securityGeneration { lookUpAddresses() }
+        var places = Array(repeating: [Int](), count: shard.node.shardCount)
+        for (place, address) in addresses.enumerated() {
+            places[address.id.map { shard.shard(of: $0) } ?? shard.index].append(place)
+        }
+        parts = places.enumerated().filter { !$0.element.isEmpty }.map { Part(shard: $0.offset, places: $0.element) }
+        guard !parts.isEmpty else { return finish([]) }
+        attempt += 1
+        for (number, part) in parts.enumerated() { begin(part, number) }
+    }
+
+    private func begin(_ part: Part, _ number: Int) {
+        let (home, owner, attempt) = (shard.index, part.shard, attempt)
+        let terms = FetchWatch.Terms(
+            asked: part.places.map { (addresses[$0], fetch.targets[$0]) }, reader: reader, byteCountMin: byteCountMin,
+            byteCountMax: byteCountMax, rate: owner == home ? nil : context.rates?.request)
+        let carried = LoopConfined(self, home: home)
+        shard.tell(owner) { shard in
+            FetchWatch(on: shard, terms) { report in
+                shard.tell(home) { origin in
+                    let poll = carried.value(on: origin)
+                    guard !poll.isDone, poll.attempt == attempt else {
+                        return poll.unwatch(report.watch, of: terms.asked.compactMap(\.address.id), on: owner)
+                    }
+                    poll.parts[number].report = report
+                    poll.decide()
+                }
+            }.read()
+        }
+    }
+
+    private func decide() {
+        var (byteCount, isFinal) = (0, false)
+        for part in parts {
+            guard let report = part.report else { return }
+            byteCount += report.outcomes.reduce(0) { $0 + $1.recordByteCount }
+            isFinal = isFinal || report.isFinal
+        }
+        guard context.connection.isOpen else { return finish([]) }
+        if securityGeneration != shard.kafka.securityGeneration { return read() }
+        guard isFinal || byteCount >= byteCountMin || shard.isDraining else { return wait() }
+        var outcomes = Array(repeating: Outcome.failure(.unknownPartition), count: addresses.count)
+        for part in parts {
+            for (place, outcome) in zip(part.places, part.report?.outcomes ?? []) { outcomes[place] = outcome }
+        }
+        finish(outcomes)
+    }
+
+    // MARK: Waiting
+
+    private func wait() {
+        guard deadlineTimer == nil else { return }
+        shard.kafka.metrics.waitingFetchCount += 1
+        deadlineTimer = shard.schedule(at: deadline) { [self] in read() }
+    }
+
+    private func endWatches() {
+        for part in parts {
+            unwatch(part.report?.watch, of: part.places.compactMap { addresses[$0].id }, on: part.shard)
+        }
+        parts = []
+    }
+
+    /// The owner is not woken for this. It learns of it with the next work for it, usually the client's next fetch.
+    private func unwatch(_ watch: UInt64?, of partitions: @autoclosure () -> [PartitionID], on owner: Int) {
+        guard let watch else { return }
+        let partitions = partitions()
+        shard.tell(owner, isUrgent: false) { $0.unwatch(watch, partitions) }
+    }
+
+    // MARK: Answering
+
+    private func finish(_ outcomes: [Outcome]) {
+        isDone = true
+        if let deadlineTimer {
+            shard.kafka.metrics.waitingFetchCount -= 1
+            shard.cancel(deadlineTimer)
+        }
+        endWatches()
+        guard context.connection.isOpen else { return }
+        var answer = FetchAnswer(byteCountMax: byteCountMax)
+        for (place, outcome) in outcomes.enumerated() {
+            add(fetch.targets[place], at: addresses[place], outcome, to: &answer)
+        }
+        var response = FetchResponse()
+        response.nodeEndpoints = answer.leaders.endpoints(reachedBy: context.connection, on: shard)
+            .map { FetchResponse.NodeEndpoint($0) }
+        response.sessionID = fetch.session
+        response.responses = answer.topics
+        shard.respond(response, records: answer.records, to: context)
+    }
+
+    private func add(
+        _ target: FetchTarget, at address: ResolvedPartition, _ outcome: Outcome, to answer: inout FetchAnswer
+    ) {
+        var partition = FetchResponse.PartitionData()
+        partition.partitionIndex = target.index.rawValue
+        var records = FetchedRecords.none
+        var state = FetchedState()
+        var aborted: [FetchResponse.AbortedTransaction] = []
+        switch outcome {
+        case .success(let read):
+            state = FetchedState(
+                highWatermark: read.highWatermark, lastStableOffset: read.lastStableOffset,
+                logStartOffset: read.logStartOffset)
+            partition.highWatermark = read.highWatermark.rawValue
+            partition.lastStableOffset = read.lastStableOffset.rawValue
+            partition.logStartOffset = read.logStartOffset.rawValue
+            if let preferred = read.preferredReplica { partition.preferredReadReplica = preferred.rawValue }
+            if let divergence = read.divergence, context.version >= 12 {
+                partition.divergingEpoch.epoch = divergence.epoch.rawValue
+                partition.divergingEpoch.endOffset = divergence.endOffset.rawValue
+            }
+            if answer.hasRoom(for: read.records.byteCount) {
+                records = read.records
+                if records.byteCount > 0, let id = address.id {
+                    shard.usage?.sent(
+                        target.fetchOffset..<read.nextOffset, byteCount: records.byteCount, of: id,
+                        to: context.connection.client, in: request.rackID)
+                }
+                aborted = read.abortedTransactions.map { FetchResponse.AbortedTransaction($0) }
+            } else if case .incremental(let session, _) = fetch {
+                shard.kafka.sessions.ended(session: session, exhaustedAt: target.topic, target.index)
+            }
+        case .failure(let failure):
+            partition.errorCode = failure.kafkaCode.rawValue
+            partition.highWatermark = -1
+            if context.version >= 16,
+                let leader = answer.leaders.leader(of: address, refused: failure.kafkaCode, by: shard)
+            {
+                partition.currentLeader = FetchResponse.LeaderIdAndEpoch(leader)
+            }
+        }
+        if fetch.session != 0 {
+            let hasNews = shard.kafka.sessions.hasNews(
+                session: fetch.session, target.topic, target.index, state: state, recordByteCount: records.byteCount,
+                failed: partition.errorCode != 0 || partition.preferredReadReplica >= 0)
+            if case .incremental = fetch, !hasNews { return }
+        }
+        partition.abortedTransactions = readsCommitted ? aborted : nil
+        answer.add(partition, records, of: target.topic)
+    }
+}
+
+/// Builds a fetch response.
+private struct FetchAnswer {
+    private(set) var topics: [FetchResponse.FetchableTopicResponse] = []
+    private(set) var records: [FetchedRecords] = []
+    var leaders = CurrentLeaders()
+    private var byteCount = 0
+    private var lastTopic: FetchTopic?
+    private let byteCountMax: Int
+
+    init(byteCountMax: Int) { self.byteCountMax = byteCountMax }
+
+    /// The first records always fit, so that a consumer gets past a batch that is larger than its limit (KIP-74).
+    func hasRoom(for count: Int) -> Bool { byteCount == 0 || byteCount + count <= byteCountMax }
+
+    mutating func add(_ partition: FetchResponse.PartitionData, _ run: FetchedRecords, of topic: FetchTopic) {
+        var partition = partition
+        switch run {
+        case .none: partition.records = .inline(.empty)
+        case .bytes, .file:
+            partition.records = .external(byteCount: run.byteCount)
+            records.append(run)
+        }
+        byteCount += run.byteCount
+        if lastTopic != topic {
+            var response = FetchResponse.FetchableTopicResponse()
+            switch topic {
+            case .id(let id): response.topicID = id
+            case .name(let name): response.topic = name
+            }
+            topics.append(response)
+            lastTopic = topic
+        }
+        topics[topics.count - 1].partitions.append(partition)
+    }
+}
+
+extension FetchResponse.AbortedTransaction {
+    fileprivate init(_ aborted: AbortedTransaction) {
+        self.init()
+        producerID = aborted.producerID.rawValue
+        firstOffset = aborted.firstOffset.rawValue
+    }
+}

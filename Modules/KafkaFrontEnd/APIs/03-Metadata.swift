@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import ClusterSecurity
+internal import Governance
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+
+extension BrokerShard {
+    /// How long a request waits for a topic that it creates automatically.
+    private static let creationMilliseconds: Int64 = 1_000
+
+    func metadata(_ request: MetadataRequest, _ context: RequestContext) {
+        // Version 0 asks for all topics with an empty list, later versions with null.
+        guard let named = request.topics, context.version > 0 || !named.isEmpty else {
+            let visible = image.topicsByName().filter { allows(context.connection.client, .describe, .topic, $0.name) }
+            return answerMetadata(visible.map { describe($0, context) }, request, context)
+        }
+        let wanted = named.uniqued(on: \.reference)
+        let mayCreate =
+            (context.version < 4 || request.allowAutoTopicCreation) && configs.settings[.autoCreateTopics]
+        let refused = refused(wanted, mayCreate: mayCreate, context)
+        let missing = wanted.filter { !refused.contains($0.reference) }.compactMap(\.name)
+            .filter { !$0.isEmpty && image.topic(named: $0) == nil }
+        guard mayCreate, !missing.isEmpty else { return answerMetadata(wanted, but: refused, request, context) }
+        create(Set(missing).filter { !InternalTopic.isInternal($0) }.sorted(), for: context) { [self] wait in
+            // A failed creation is reported as an unknown topic or an invalid name.
+            answerMetadata(wanted, but: refused, request, context, afterCreation: true, waitNanoseconds: wait)
+        }
+    }
+
+    /// The topics that the client may not describe, and the missing topics that it may not create.
+    private func refused(
+        _ topics: [MetadataRequest.MetadataRequestTopic], mayCreate: Bool, _ context: RequestContext
+    ) -> Set<TopicReference> {
+        guard let gate = gate(for: context) else { return [] }
+        defer { gate.tell() }
+        let refused = topics.filter { topic in
+            if gate.refusal(.describe, topic: topic.name, topic.topicID) != nil { return true }
+            guard mayCreate, let name = topic.name, image.topic(named: name) == nil else { return false }
+            return gate.refusal(.create, .topic, name, orCluster: .create) != nil
+        }
+        return Set(refused.map(\.reference))
+    }
+
+    /// Creates the topics that a client asked about, or waits for a creation that another client started.
+    ///
+    /// - Parameter reply: Called once, with the client's throttle time in nanoseconds. That happens when the first
+    ///   creation ends, or after a second, because later requests of the connection wait behind this one.
+    private func create(_ names: [String], for context: RequestContext, then reply: @escaping (Int64) -> Void) {
+        // A topic that exceeds the mutation quota is reported as unknown, so the client asks again.
+        var gate = MutationGate(context, strictFrom: 0, at: now)
+        let settings = configs.settings
+        let new = names.filter { kafka.creations[$0] == nil }.map { NewTopic(name: $0) }
+            .filter { gate.admits($0.countedPartitions(settings)) }
+        let wait = gate.waitNanoseconds
+        for topic in new { kafka.creations[topic.name] = [] }
+        let awaited = names.filter { kafka.creations[$0] != nil }
+        guard !awaited.isEmpty else { return reply(wait) }
+        var isAnswered = false
+        let answer = {
+            guard !isAnswered else { return }
+            isAnswered = true
+            reply(wait)
+        }
+        for name in awaited { kafka.creations[name]?.append(answer) }
+        schedule(afterMilliseconds: Self.creationMilliseconds) { answer() }
+        guard !new.isEmpty else { return }
+        command(CreateTopics(new)) { [self] result in
+            // Audit the rule that refused a topic, since the response cannot carry it and the client keeps retrying.
+            for case (let topic, .failure(let refusal)) in zip(new, (try? result.get()) ?? []) {
+                let rule: String
+                switch refusal {
+                case .policies(let violations): rule = violations.sentence
+                case .tenantIsFull(let excess): rule = excess.description
+                default: continue
+                }
+                audit(
+                    AuditEvent(
+                        context.api.name, by: context.connection.client, at: wallClock, on: ["topic:\(topic.name)"],
+                        .failed, detail: rule))
+            }
+            for topic in new { kafka.creations.removeValue(forKey: topic.name)?.forEach { $0() } }
+        }
+    }
+
+    private func answerMetadata(
+        _ wanted: [MetadataRequest.MetadataRequestTopic], but refused: Set<TopicReference>, _ request: MetadataRequest,
+        _ context: RequestContext, afterCreation: Bool = false, waitNanoseconds: Int64 = 0
+    ) {
+        let topics = wanted.map { topic -> MetadataResponse.MetadataResponseTopic in
+            let isRefused = refused.contains(topic.reference)
+            let found = topic.name.map { image.topic(named: $0) } ?? image.topic(topic.topicID)
+            if let found, !isRefused { return describe(found, context) }
+            var unknown = MetadataResponse.MetadataResponseTopic()
+            unknown.name = topic.name
+            unknown.topicID = topic.topicID
+            // A client would wait in vain for a topic whose name the policies forbid.
+            let isForbidden = afterCreation && topic.name.map(image.policiesForbid) ?? false
+            let code = isForbidden ? .invalidTopicException : unknownCode(topic.name)
+            unknown.errorCode = (isRefused ? .topicAuthorizationFailed : code).rawValue
+            if context.version < 12, topic.name == nil { unknown.name = "" }
+            return unknown
+        }
+        answerMetadata(topics, request, context, waitNanoseconds: waitNanoseconds)
+    }
+
+    /// The error code for a topic that does not exist. `name` is nil if the client asked by id.
+    private func unknownCode(_ name: String?) -> ErrorCode {
+        guard let name else { return .unknownTopicID }
+        return TopicName.problem(of: name) == nil ? .unknownTopicOrPartition : .invalidTopicException
+    }
+
+    private func answerMetadata(
+        _ topics: [MetadataResponse.MetadataResponseTopic], _ request: MetadataRequest, _ context: RequestContext,
+        waitNanoseconds: Int64 = 0
+    ) {
+        var response = MetadataResponse()
+        response.clusterID = node.clusterID
+        response.controllerID = node.id.rawValue
+        response.brokers = knownBrokers(to: context.connection).map { MetadataResponse.MetadataResponseBroker($0) }
+        response.topics = topics
+        if context.version >= 8 {
+            if request.includeTopicAuthorizedOperations {
+                for (index, topic) in response.topics.enumerated() where topic.errorCode == 0 {
+                    response.topics[index].topicAuthorizedOperations = authorizedOperations(
+                        of: context.connection.client, on: .topic, topic.name ?? "")
+                }
+            }
+            if context.version <= 10, request.includeClusterAuthorizedOperations {
+                response.clusterAuthorizedOperations = authorizedClusterOperations(of: context.connection.client)
+            }
+        }
+        respond(response, to: context, waitNanoseconds: waitNanoseconds, for: .controllerMutationRate)
+    }
+
+    private func describe(_ topic: TopicImage, _ context: RequestContext) -> MetadataResponse.MetadataResponseTopic {
+        var described = MetadataResponse.MetadataResponseTopic()
+        described.name = topic.name
+        described.topicID = topic.id
+        described.isInternal = InternalTopic.isInternal(topic.name)
+        described.partitions = topic.partitions.enumerated().map { index, partition in
+            var entry = MetadataResponse.MetadataResponsePartition()
+            entry.partitionIndex = Int32(index)
+            entry.errorCode = (partition.leader == .none ? ErrorCode.leaderNotAvailable : .none).rawValue
+            entry.leaderID = partition.leader.rawValue
+            entry.leaderEpoch = partition.leaderEpoch.rawValue
+            entry.replicaNodes = partition.replicas.map(\.rawValue)
+            entry.isrNodes = partition.inSyncReplicas.map(\.rawValue)
+            if context.version >= 5 {
+                entry.offlineReplicas = partition.replicas.filter { image.broker($0)?.isFenced ?? true }.map(\.rawValue)
+            }
+            return entry
+        }
+        return described
+    }
+}
+
+extension MetadataRequest.MetadataRequestTopic {
+    fileprivate var reference: TopicReference { name.map { .name($0) } ?? .id(topicID) }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+internal import StorageEngine
+
+private struct EpochQuestion: Sendable {
+    let current: LeaderEpoch
+    let asked: LeaderEpoch
+}
+
+extension BrokerShard {
+    /// Reports where a leader epoch ends in the log, so that a client can detect a truncation (KIP-320).
+    func offsetForLeaderEpoch(_ request: OffsetForLeaderEpochRequest, _ context: RequestContext) {
+        let items = request.topics.flatMap { topic in
+            topic.partitions.map {
+                (
+                    id: resolve(topic.topic, $0.partition).id,
+                    item: EpochQuestion(
+                        current: LeaderEpoch($0.currentLeaderEpoch), asked: LeaderEpoch($0.leaderEpoch))
+                )
+            }
+        }
+        askLeaders(items, { shard, partition, question, reply in reply(shard.epochEnd(question, in: partition)) }) {
+            [self] answers in
+            var answers = answers.makeIterator()
+            var response = OffsetForLeaderEpochResponse()
+            response.topics = request.topics.map { topic in
+                var topicResponse = OffsetForLeaderEpochResponse.OffsetForLeaderTopicResult()
+                topicResponse.topic = topic.topic
+                topicResponse.partitions = topic.partitions.map { partition in
+                    var result = OffsetForLeaderEpochResponse.EpochEndOffset()
+                    result.partition = partition.partition
+                    switch answers.next() {
+                    case .success(let end?):
+                        if context.version >= 1 { result.leaderEpoch = end.epoch.rawValue }
+                        result.endOffset = end.endOffset.rawValue
+                    case .success(nil): break
+                    case .failure(let code): result.errorCode = code.rawValue
+                    case nil: preconditionFailure("fewer answers than partitions")
+                    }
+                    return result
+                }
+                return topicResponse
+            }
+            respond(response, to: context)
+        }
+    }
+
+    private func epochEnd(_ question: EpochQuestion, in partition: Partition) -> Result<EpochEnd?, ErrorCode> {
+        if let failure = checkEpoch(question.current, of: partition) { return .failure(failure.kafkaCode) }
+        guard question.asked != .none, question.asked <= partition.leaderEpoch else { return .success(nil) }
+        // An epoch later than the last record's ends at the log end, whether it is current or ended without any writes.
+        // With no answer, or with the high watermark, which lags after an election, a consumer would conclude that
+        // records were lost.
+        return .success(
+            partition.log.endOffset(of: question.asked)
+                ?? EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset))
+    }
+}

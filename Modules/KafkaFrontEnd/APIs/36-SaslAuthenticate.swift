@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaProtocol
+internal import Primitives
+internal import Shard
+
+extension BrokerShard {
+    /// Handles one step of the SASL exchange. The mechanism decides how many steps there are.
+    func saslAuthenticate(_ request: SaslAuthenticateRequest, _ context: RequestContext) {
+        let connection = context.connection
+        var response = SaslAuthenticateResponse()
+        response.errorMessage = nil
+        guard case .underWay = connection.login.exchange else {
+            response.errorCode = ErrorCode.illegalSASLState.rawValue
+            response.errorMessage = "SaslHandshake comes first"
+            return respond(response, to: context)
+        }
+        authenticate(request.authBytes.array, on: connection) { [self] message in
+            if let message {
+                response.authBytes = SharedBytes(message)
+                if let expiresAt = connection.login.expiresAt {
+                    response.sessionLifetimeMs = max(1, expiresAt.milliseconds(since: now))
+                }
+            } else {
+                // The client gets the same message for every cause. The details go to the log and the audit.
+                response.errorCode = ErrorCode.saslAuthenticationFailed.rawValue
+                response.errorMessage = "Authentication failed: the name, the password or the token is not valid"
+            }
+            respond(response, to: context)
+        }
+    }
+
+    /// Handles one step for a client that used version 0 of SaslHandshake, whose SASL frames have no headers.
+    func saslAuthenticate(bare message: SharedBytes, on connection: KafkaConnection, slot: UInt64) {
+        authenticate(message.array, on: connection) { answer in
+            guard let answer else { return connection.reject(.loginFailed) }
+            var frame = ByteWriter(capacity: 4 + answer.count)
+            frame.writeInt32(Int32(answer.count))
+            frame.writeBytes(answer)
+            connection.complete(slot, .bytes(frame.bytes))
+        }
+    }
+}

@@ -1,0 +1,311 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+internal import DequeModule
+package import KafkaProtocol
+package import Primitives
+internal import Settings
+package import Shard
+package import Transport
+
+/// One client's connection. Requests are processed as they arrive, and responses are sent in request order.
+package final class KafkaConnection: FrameHandler {
+    /// An unanswered request, with its response if that is ready but waits for earlier ones.
+    private struct Slot {
+        /// The size of the request.
+        let byteCount: Int
+        var answer: Answer?
+    }
+
+    /// The response to one request.
+    package enum Answer {
+        /// Nothing: the client asked for none (acks=0).
+        case none
+        case bytes([UInt8])
+        /// An encoded response whose `records` are inserted at `cuts` when it is sent.
+        case records([UInt8], cuts: [RecordsCut], records: [FetchedRecords])
+
+        /// What the client receives, size prefix included.
+        var byteCount: Int {
+            switch self {
+            case .none: 0
+            case .bytes(let bytes): bytes.count
+            case .records(let bytes, let cuts, _): cuts.reduce(bytes.count) { $0 + $1.byteCount }
+            }
+        }
+
+        /// A compact copy for queueing, which does not keep the shard's large encoding buffer alive.
+        var waiting: Answer {
+            switch self {
+            case .none: self
+            case .bytes(let bytes): .bytes(unsafe bytes.withUnsafeBytes { unsafe [UInt8]($0) })
+            case .records(let bytes, let cuts, let records):
+                .records(unsafe bytes.withUnsafeBytes { unsafe [UInt8]($0) }, cuts: cuts, records: records)
+            }
+        }
+    }
+
+    private unowned let shard: BrokerShard
+    private(set) var stream: (any ClientStream)?
+    private var slots: Deque<Slot> = []
+    private var firstSlot: UInt64 = 0
+    /// The total size of the requests in `slots`.
+    private var unansweredByteCount = 0
+    /// Work that waits until all earlier requests are answered, by slot.
+    private var inTurn: [UInt64: () -> Void] = [:]
+    private var isTakingTurns = false
+    private var isPaused = false
+    private var isDraining = false
+    private var mutedUntil: Instant?
+    private var muteTimer: TimerID?
+    /// Frames that were already read when the connection was muted. They are processed when it is unmuted.
+    private var heldBack: Deque<SharedBytes> = []
+    /// The cached quotas of the most recent client id, valid for one quota generation.
+    private var rates: (clientID: String, generation: UInt64, rates: ClientRates?)?
+    /// The client's software name and version (KIP-511), for metrics and listings.
+    var software = (name: "", version: "")
+
+    /// The listener that accepted the connection, or nil if it came over the framed RPC.
+    let listener: KafkaListener?
+    var decisions = AccessDecisions()
+    /// Valid while `routeGeneration` is that of the `KafkaService`.
+    var routes: [ProduceRoute] = []
+    var routeGeneration: UInt64 = 0
+    /// The client's identity, as far as it has been authenticated.
+    package private(set) var client = ClientIdentity(host: "", listener: "")
+    var login: Login
+    private var loginTimer: TimerID?
+
+    package init(shard: BrokerShard, listener: KafkaListener? = nil) {
+        self.shard = shard
+        self.listener = listener
+        login = Login(isNeeded: listener?.securityProtocol.demandsLogin ?? false)
+    }
+
+    /// The most unanswered requests on a connection. Reading stops at this number and resumes at half of it.
+    static let unansweredCountMax = 256
+
+    var isOpen: Bool { stream != nil }
+
+    // MARK: Requests
+
+    package func opened(_ connection: FrameConnection) {
+        opened(on: connection)
+        if !login.isProved {
+            connection.distrust()
+            loginTimer = shard.schedule(afterMilliseconds: Login.millisecondsMax) { [weak self] in
+                self?.reject(.notLoggedIn)
+            }
+        } else if let certificate = connection.certificate {
+            let mapping = shard.node.settings[.principalMapping]
+            guard let principal = mapping.principal(ofCertificate: certificate.name) else {
+                shard.audit(
+                    AuditEvent(
+                        AuditEvent.login, by: client, at: shard.wallClock, .failed,
+                        detail: "ssl.principal.mapping.rules give no user for \(certificate.name)"))
+                return reject(.loginFailed)
+            }
+            (client.principal, client.proof) = (principal, .certificate)
+            shard.audit(AuditEvent(AuditEvent.login, by: client, at: shard.wallClock))
+        }
+    }
+
+    /// - Parameter client: The client's identity, if it is already authenticated.
+    package func opened(on stream: any ClientStream, by client: ClientIdentity? = nil) {
+        self.stream = stream
+        self.client = client ?? ClientIdentity(host: stream.peerHost, listener: listener?.name ?? "")
+        if case .sasl = self.client.proof { shard.kafka.loggedInConnections[ObjectIdentifier(self)] = self }
+    }
+
+    package func received(_ frame: SharedBytes) {
+        guard stream != nil, !isDraining else { return }
+        guard mutedUntil == nil else { return heldBack.append(frame) }
+        slots.append(Slot(byteCount: frame.count))
+        unansweredByteCount += frame.count
+        stream?.hold(frame.count)
+        let slot = firstSlot + UInt64(slots.count - 1)
+        if login.isBare {
+            shard.saslAuthenticate(bare: frame, on: self, slot: slot)
+        } else {
+            shard.serve(frame, on: self, slot: slot)
+        }
+        if slots.count >= Self.unansweredCountMax || unansweredByteCount >= shard.limits.connectionRequestByteCountMax {
+            pause()
+        }
+    }
+
+    package func writabilityChanged(_ isWritable: Bool) {
+        // Stop reading requests from a client that does not read its responses.
+        if isWritable { resumeIfPossible() } else { pause() }
+    }
+
+    package func draining() {
+        isDraining = true
+        if slots.isEmpty { stream?.close() }
+    }
+
+    package func closed(_ reason: CloseReason) {
+        guard let stream else { return }
+        stream.hold(-unansweredByteCount)
+        self.stream = nil
+        slots = []
+        unansweredByteCount = 0
+        inTurn = [:]
+        shard.kafka.loggedInConnections[ObjectIdentifier(self)] = nil
+        if let loginTimer { shard.cancel(loginTimer) }
+        unmute()
+    }
+
+    /// Ends the connection because of what it sent.
+    func reject(_ reason: RejectReason) {
+        shard.kafka.metrics.count(reason)
+        stream?.close()
+    }
+
+    private func pause() {
+        guard !isPaused else { return }
+        isPaused = true
+        stream?.pauseReading()
+    }
+
+    private func resumeIfPossible() {
+        guard isPaused, mutedUntil == nil, slots.count <= Self.unansweredCountMax / 2,
+            unansweredByteCount <= shard.limits.connectionRequestByteCountMax / 2
+        else { return }
+        isPaused = false
+        stream?.resumeReading()
+    }
+
+    // MARK: Authentication
+
+    /// Records a successful login.
+    ///
+    /// - Parameter milliseconds: The lifetime of the session, or nil if it does not expire.
+    func loggedIn(as principal: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
+        login.succeed(until: milliseconds.map { shard.now.advanced(byMilliseconds: $0) })
+        (client.principal, client.proof) = (principal, .sasl(mechanism))
+        if let loginTimer { shard.cancel(loginTimer) }
+        (loginTimer, rates, routes) = (nil, nil, [])
+        shard.kafka.loggedInConnections[ObjectIdentifier(self)] = self
+        (stream as? FrameConnection)?.trust()
+    }
+
+    // MARK: Quotas
+
+    /// The quotas for this connection's user and `clientID`.
+    ///
+    /// A connection normally keeps one client id, so the result is cached until quotas change.
+    func rates(ofClient clientID: String?) -> ClientRates? {
+        let clientID = clientID ?? ""
+        if let rates, rates.generation == shard.kafka.quotaGeneration, rates.clientID == clientID { return rates.rates }
+        let found = shard.rates(of: client.principal.name, clientID: clientID)
+        rates = (clientID, shard.kafka.quotaGeneration, found)
+        return found
+    }
+
+    /// The longest mute after one response: a year. Any throttle time beyond that is still owed.
+    private static let muteNanosecondsMax: Int64 = 365 * 86_400 * 1_000_000_000
+
+    /// Stops processing requests for a time. Those already in progress are answered.
+    func mute(forNanoseconds nanoseconds: Int64) {
+        guard stream != nil else { return }
+        mute(until: Instant(nanoseconds: shard.now.nanoseconds + min(nanoseconds, Self.muteNanosecondsMax)))
+    }
+
+    private func mute(until deadline: Instant) {
+        if let mutedUntil, mutedUntil >= deadline { return }
+        if let muteTimer { shard.cancel(muteTimer) }
+        mutedUntil = deadline
+        shard.kafka.mutedConnections[ObjectIdentifier(self)] = self
+        muteTimer = shard.schedule(at: deadline) { [self] in unmute() }
+        pause()
+    }
+
+    /// Recomputes the mute after quotas have changed.
+    func reviewMute() {
+        let now = shard.now
+        let wait = rates(ofClient: rates?.clientID)?.waitNanoseconds(at: now) ?? 0
+        guard wait > 0 else { return unmute() }
+        mutedUntil = nil
+        mute(forNanoseconds: wait)
+    }
+
+    private func unmute() {
+        guard mutedUntil != nil else { return }
+        mutedUntil = nil
+        if let muteTimer { shard.cancel(muteTimer) }
+        muteTimer = nil
+        shard.kafka.mutedConnections[ObjectIdentifier(self)] = nil
+        guard stream != nil else { return heldBack = [] }
+        // Any of these requests may mute the connection again.
+        while mutedUntil == nil, let frame = heldBack.popFirst() { received(frame) }
+        resumeIfPossible()
+    }
+
+    // MARK: Answers
+
+    /// Runs `work` once all requests before `slot` are answered, for a request that must see their effects. Its
+    /// response would have to wait for theirs anyway.
+    func whenInTurn(_ slot: UInt64, _ work: @escaping () -> Void) {
+        if slot <= firstSlot { work() } else { inTurn[slot] = work }
+    }
+
+    /// Stores the response for `slot`, and sends every response that no longer waits for an earlier one.
+    func complete(_ slot: UInt64, _ answer: Answer) {
+        guard let stream, slot >= firstSlot else { return }
+        let place = Int(slot - firstSlot)
+        precondition(place < slots.count, "slot \(slot) of \(firstSlot)+\(slots.count)")
+        guard place == 0 else { return slots[place].answer = answer.waiting }
+        removeFirstSlot(stream)
+        send(answer, on: stream)
+        while let next = slots.first?.answer {
+            removeFirstSlot(stream)
+            send(next, on: stream)
+        }
+        if isDraining, slots.isEmpty { return stream.close() }
+        takeTurns()
+        if isPaused, stream.pendingOutputByteCount < shard.limits.resumeOutputByteCount { resumeIfPossible() }
+    }
+
+    /// Runs the work whose turn has come. It loops, because thousands of immediate answers would recurse too deeply.
+    private func takeTurns() {
+        guard !isTakingTurns else { return }
+        isTakingTurns = true
+        while let work = inTurn.removeValue(forKey: firstSlot) { work() }
+        isTakingTurns = false
+    }
+
+    private func removeFirstSlot(_ stream: any ClientStream) {
+        let byteCount = slots.removeFirst().byteCount
+        firstSlot += 1
+        unansweredByteCount -= byteCount
+        stream.hold(-byteCount)
+    }
+
+    private func send(_ answer: Answer, on stream: any ClientStream) {
+        switch answer {
+        case .none: break
+        case .bytes(let bytes): stream.write(bytes)
+        case .records(let bytes, let cuts, let records): send(bytes, cuts, records, on: stream)
+        }
+    }
+
+    private func send(_ bytes: [UInt8], _ cuts: [RecordsCut], _ records: [FetchedRecords], on stream: any ClientStream)
+    {
+        precondition(cuts.count == records.count, "\(cuts.count) cuts for \(records.count) runs of records")
+        let whole = SharedBytes(bytes)
+        var sent = 0
+        for (cut, run) in zip(cuts, records) {
+            stream.write(whole.slice(from: sent, count: cut.position - sent))
+            sent = cut.position
+            precondition(run.byteCount == cut.byteCount, "\(run.byteCount) bytes for a cut of \(cut.byteCount)")
+            switch run {
+            case .none: break
+            case .bytes(let bytes): stream.write(bytes)
+            case .file(let file):
+                stream.writeFile(file.lease, position: file.position, count: file.byteCount)
+            }
+        }
+        stream.write(whole.slice(from: sent, count: whole.count - sent))
+    }
+}

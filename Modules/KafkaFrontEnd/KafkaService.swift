@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import KafkaProtocol
+internal import Metadata
+package import Primitives
+internal import RecordBatch
+internal import Settings
+package import Shard
+package import Transport
+
+/// The state of the Kafka front end on one shard. The handlers of requests extend `BrokerShard`, and reach it as `kafka`.
+package final class KafkaService: ShardFrontEnd {
+    /// Decodes and handles a request of an administrative API.
+    package typealias Administration = (BrokerShard, RequestContext, inout ByteReader) throws(DecodeError) -> Void
+
+    /// What the services of all shards of a broker have in common.
+    package struct Shared: Sendable {
+        let rates = RateTable()
+        package let clientMetrics = ClientMetricsBoard()
+        /// Verifies passwords and tokens. Nil in a node without threads.
+        package let logins: LoginWorker?
+
+        package init(logins: LoginWorker? = nil) { self.logins = logins }
+    }
+
+    private unowned let shard: BrokerShard
+    package let shared: Shared
+    let administration: Administration
+    package internal(set) var metrics = RequestMetrics()
+    var writer = ByteWriter(capacity: 64 << 10)
+    var routedRequests = RoutedRequests()
+    /// Incremented whenever anything changes that a `ProduceRoute` remembers.
+    var routeGeneration: UInt64 = 0
+    var sessions: FetchSessions
+    /// Whether any user, client id or tenant has a quota. While none has, this check is all that quotas cost.
+    var hasQuotas = false
+    /// Incremented whenever quotas change.
+    var quotaGeneration: UInt64 = 0
+    let quotaWindows: QuotaWindows
+    /// The client metrics subscriptions in the current metadata.
+    var clientSubscriptions: [ClientMetricsSubscription] = []
+    /// Limits a decompressed telemetry push to four times the maximum push size.
+    private(set) lazy var telemetryDecompressor = Decompressor(
+        limits: DecompressionLimits(outputBytesMax: 4 * shard.limits.telemetryByteCountMax))
+    /// Incremented whenever access rules, roles or credentials change.
+    var securityGeneration: UInt64 = 0
+    /// The connections whose clients have authenticated.
+    var loggedInConnections: [ObjectIdentifier: KafkaConnection] = [:]
+    /// Connections that are not read because of a quota.
+    var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
+    /// The topics that are being created automatically, each with the requests that wait for it.
+    var creations: [String: [() -> Void]] = [:]
+    /// The listener whose connection rates this service keeps current. Only one service of a broker has it.
+    private var listener: FrameListener?
+
+    /// Makes the service the front end of `shard`, which owns it from then on.
+    @discardableResult
+    package init(on shard: BrokerShard, shared: Shared = Shared(), administration: @escaping Administration) {
+        (self.shard, self.shared, self.administration) = (shard, shared, administration)
+        var limits = FetchSessions.Limits()
+        limits.sessionCountMax = max(1, shard.node.settings[.fetchSessionSlots] / shard.node.shardCount)
+        sessions = FetchSessions(limits: limits, entropy: shard.entropy.split())
+        quotaWindows = QuotaWindows(shard.node.settings)
+        shard.frontEnd = self
+    }
+
+    package var fetchSessionCount: Int { sessions.count }
+    package var mutedConnectionCount: Int { mutedConnections.count }
+
+    /// Applies the quotas of connection rates to `listener`, now and whenever they change.
+    package func limitAddresses(of listener: FrameListener) {
+        self.listener = listener
+        limitAddresses()
+    }
+
+    /// Gives the listener the connection rate quotas for each address.
+    private func limitAddresses() {
+        guard let listener else { return }
+        let key = QuotaKey.connectionCreationRate
+        var rates = AddressRates(ofOthers: shard.image.quota(key, of: QuotaEntity(address: .byDefault)))
+        for (entity, _) in shard.image.quotas() {
+            if case .named(let address) = entity.address {
+                rates.byAddress[address] = shard.image.quota(key, of: entity)
+            }
+        }
+        listener.limit(rates)
+    }
+
+    // MARK: ShardFrontEnd
+
+    package func appended(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>) {
+        shard.answerRouted(at: place, result)
+    }
+
+    package func metadataChanged(_ changes: ClientRuleChanges) {
+        routeGeneration += 1
+        if changes.hasMetricsSubscriptions { clientSubscriptions = shard.image.clientMetrics() }
+        if changes.hasSecurity {
+            securityGeneration += 1
+            shard.reviewLogins()
+        }
+        if changes.hasQuotas { quotasChanged() }
+    }
+
+    /// Applies changed quotas to the muted connections. The others pick them up with their next request.
+    private func quotasChanged() {
+        quotaGeneration += 1
+        hasQuotas = shard.image.quotas().contains { $0.entity.address == nil }
+        for connection in mutedConnections.values { connection.reviewMute() }
+        limitAddresses()
+    }
+
+    package func abandon() {
+        routedRequests = RoutedRequests()
+        (loggedInConnections, mutedConnections) = ([:], [:])
+    }
+}
+
+extension BrokerShard {
+    /// - Precondition: A `KafkaService` is the front end of this shard.
+    package var kafka: KafkaService {
+        guard let frontEnd else { preconditionFailure("shard \(index) has no front end") }
+        // Every request comes here several times, so only a debug build checks the type.
+        return unsafe unsafeDowncast(frontEnd, to: KafkaService.self)
+    }
+}

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+internal import ControllerNode
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+
+/// The authentication state of a connection to a SASL listener.
+struct Login {
+    enum Exchange {
+        case none
+        case underWay(SaslServer)
+        /// What the client sent is being checked.
+        case checking
+    }
+
+    /// A client that has not logged in within this time is disconnected, even if it keeps sending requests.
+    static let millisecondsMax: Int64 = 30_000
+
+    /// Whether the client has logged in, or need not. Until then only login requests are answered.
+    private(set) var isProved: Bool
+    var exchange = Exchange.none
+    /// Whether frames hold only a SASL message without a header, as they do after version 0 of SaslHandshake.
+    var isBare = false
+    /// When the client must have reauthenticated (KIP-368), or nil if the session does not expire.
+    private(set) var expiresAt: Instant?
+
+    init(isNeeded: Bool) { isProved = !isNeeded }
+
+    var isChecking: Bool { if case .checking = exchange { true } else { false } }
+
+    mutating func succeed(until expiresAt: Instant?) {
+        (isProved, exchange, isBare) = (true, .none, false)
+        self.expiresAt = expiresAt
+    }
+
+    /// Whether the client may send requests of this API now.
+    func admits(_ api: APIKey, at now: Instant) -> Bool {
+        if isProved, expiresAt == nil { return true }
+        switch api {
+        case .apiVersions, .saslHandshake, .saslAuthenticate: return true
+        default: return isProved && expiresAt.map { now < $0 } ?? true
+        }
+    }
+}
+
+/// The result of one SASL message, with the bytes to send to the client.
+package enum LoginOutcome {
+    case challenge([UInt8])
+    /// - Parameter forMilliseconds: The lifetime of the session, or nil if it does not expire.
+    case loggedIn(Principal, [UInt8], forMilliseconds: Int64?)
+    case refused
+}
+
+extension BrokerShard {
+    /// How long the answer to a failed login waits, so that passwords cannot be tried quickly.
+    package static let refusalMilliseconds: Int64 = 100
+
+    /// Handles one SASL message, and calls `answer` with the reply for the client, or with nil if the login failed.
+    func authenticate(
+        _ message: [UInt8], on connection: KafkaConnection, then answer: @escaping (_ message: [UInt8]?) -> Void
+    ) {
+        guard case .underWay(var server) = connection.login.exchange else { return answer(nil) }
+        let mechanism = server.mechanism
+        guard mechanism.revealsSecret else {
+            let step = server.receive(message, knowing: image.security)
+            connection.login.exchange = .underWay(server)
+            return proceed(.init(step: step), mechanism, connection, answer)
+        }
+        connection.login.exchange = .checking
+        let carried = LoopConfined((connection, answer), home: index)
+        let isTaken = kafka.shared.logins?.receive(message, by: server, for: self) { shard, checked in
+            let (connection, answer) = carried.value(on: shard)
+            shard.proceed(checked, mechanism, connection, answer)
+        }
+        // Close without an answer, because clients then retry.
+        if isTaken != true { connection.reject(.tooManyLogins) }
+    }
+
+    private func proceed(
+        _ checked: LoginWorker.Answer, _ mechanism: SaslMechanism, _ connection: KafkaConnection,
+        _ answer: @escaping ([UInt8]?) -> Void
+    ) {
+        guard connection.isOpen else { return }
+        switch judge(checked, by: mechanism, of: connection.client) {
+        case .challenge(let message): answer(message)
+        case .loggedIn(let user, let message, let milliseconds):
+            connection.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
+            answer(message)
+        case .refused:
+            connection.login.exchange = .none
+            connection.draining()
+            schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(nil) }
+        }
+    }
+
+    /// Decides the outcome of a SASL message, from a listener or over RPC, and records it in the metrics and the audit.
+    ///
+    /// - Parameter client: The connection's client as it was before this login.
+    package func judge(
+        _ checked: LoginWorker.Answer, by mechanism: SaslMechanism, of client: ClientIdentity
+    ) -> LoginOutcome {
+        var client = client
+        func refuse(_ user: String?, _ reason: SaslRefusal) -> LoginOutcome {
+            if let user { client.principal = .user(user) }
+            kafka.metrics.loggedIn(by: mechanism, reason)
+            audit(AuditEvent(AuditEvent.login, by: client, at: wallClock, .failed, detail: reason.rawValue))
+            return .refused
+        }
+        switch checked.step {
+        case .challenge(let message): return .challenge(message)
+        case .authenticated(let user, let message):
+            // A connection cannot switch users, because its state was granted to the first one.
+            guard client.proof == .none || client.principal == user else { return refuse(user.name, .otherUser) }
+            // The credential may have gone since the exchange began.
+            guard knows(user, by: mechanism) else { return refuse(user.name, .unknownUser) }
+            (client.principal, client.proof) = (user, .sasl(mechanism))
+            kafka.metrics.loggedIn(by: mechanism, nil)
+            audit(AuditEvent(AuditEvent.login, by: client, at: wallClock))
+            return .loggedIn(user, message, forMilliseconds: sessionMilliseconds(checked.expiresAt))
+        case .refused(let user, let reason): return refuse(user, reason)
+        case .token: preconditionFailure("nobody has checked the token")
+        }
+    }
+
+    /// The lifetime of a session that starts now, or nil if it does not expire.
+    private func sessionMilliseconds(_ tokenEnd: Timestamp?) -> Int64? {
+        let bound = Int64(node.settings[.reauthenticationMilliseconds])
+        let left = tokenEnd.map { max(1, $0.rawValue - wallClock.rawValue) }
+        return bound > 0 ? min(bound, left ?? bound) : left
+    }
+
+    /// Whether the user still has a credential for `mechanism`. A token stays valid until it expires.
+    package func knows(_ user: Principal, by mechanism: SaslMechanism) -> Bool {
+        switch mechanism {
+        case .oauthBearer: true
+        case .plain: !image.security.credentials(of: user.name).isEmpty
+        case .scramSHA256, .scramSHA512: image.security.credential(of: user.name, mechanism) != nil
+        }
+    }
+
+    /// Ends the connections of users whose credential is gone.
+    func reviewLogins() {
+        for connection in kafka.loggedInConnections.values {
+            guard case .sasl(let mechanism) = connection.client.proof,
+                !knows(connection.client.principal, by: mechanism)
+            else { continue }
+            connection.reject(.revoked)
+        }
+    }
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+package import ClusterSecurity
+package import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+
+/// A request that is authorized before its handler sees it.
+///
+/// The generator writes `pass` from the `needs` line in the API's table, unless that line says `by hand`.
+package protocol GuardedRequest: ProtocolRequest {
+    /// Checks access, and removes the entries that the client is not authorized for.
+    mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response>
+}
+
+/// The result of authorizing a request.
+package enum Passage<Response> {
+    case granted
+    case refused(ErrorCode)
+    /// - Parameters:
+    ///   - refused: The response for the entries that were removed.
+    ///   - isOver: Whether no entries are left.
+    case partly(refused: Response, isOver: Bool)
+}
+
+extension GuardedRequest {
+    /// Keeps the entries of `list` for which `refusal` returns nil.
+    mutating func keep<Entry>(
+        _ list: WritableKeyPath<Self, [Entry]>, _ version: Int16, refusal: (Entry) -> ErrorCode?
+    ) -> Passage<Response> {
+        let entries = self[keyPath: list]
+        let codes = entries.map(refusal)
+        let refusals = Set(codes.compactMap(\.self)).sorted { $0.rawValue < $1.rawValue }
+        guard !refusals.isEmpty else { return .granted }
+        var answer = Response()
+        for code in refusals {
+            self[keyPath: list] = entries.keeping(codes.map { $0 == code })
+            answer.add(self.refusal(code, version: version))
+        }
+        self[keyPath: list] = entries.keeping(codes.map { $0 == nil })
+        return .partly(refused: answer, isOver: self[keyPath: list].isEmpty)
+    }
+}
+
+/// Authorizes the operations of one request, and reports refusals to the audit.
+package final class RequestGate {
+    private let shard: BrokerShard
+    private let request: RequestContext
+    /// The refused resources, up to the number that an audit event holds.
+    private var refused: [String] = []
+    /// Whether refusals are only audited and not enforced.
+    private var isAuditOnly: Bool { shard.authorizer?.policy.isRehearsal ?? false }
+
+    fileprivate init(_ shard: BrokerShard, _ request: RequestContext) { (self.shard, self.request) = (shard, request) }
+
+    /// The error code, or nil if the client may do `operation` on the resource or `other` on the cluster.
+    func refusal(
+        _ operation: AccessOperation, _ kind: ResourceKind, _ name: String, orCluster other: AccessOperation? = nil
+    ) -> ErrorCode? {
+        if allows(operation, kind, name) { return nil }
+        if let other, allows(other, .cluster, ResourcePattern.clusterName) { return nil }
+        if refused.count < AuditEvent.resourceCountMax { refused.append("\(kind.word):\(name)") }
+        return isAuditOnly ? nil : kind.refusalCode
+    }
+
+    /// Authorizes an operation on the cluster.
+    func refusal(_ operation: AccessOperation, or other: AccessOperation? = nil) -> ErrorCode? {
+        refusal(operation, .cluster, ResourcePattern.clusterName, orCluster: other)
+    }
+
+    /// Authorizes an operation on a topic given by name or id. An unknown id passes, and the handler reports it.
+    func refusal(
+        _ operation: AccessOperation, topic name: String?, _ id: TopicID, orCluster other: AccessOperation? = nil
+    ) -> ErrorCode? {
+        var name = name ?? ""
+        if name.isEmpty {
+            guard let topic = shard.image.topic(id) else { return nil }
+            name = topic.name
+        }
+        return refusal(operation, .topic, name, orCluster: other)
+    }
+
+    /// Authorizes access to settings. Those of brokers and client metrics belong to the cluster.
+    func refusal(_ operation: AccessOperation, configOf type: Int8, _ name: String) -> ErrorCode? {
+        switch ConfigTarget.Kind(kafkaType: type) {
+        case .topic: refusal(operation, .topic, name)
+        case .group: refusal(operation, .group, name)
+        case .broker, .brokerLogger, .clientMetrics, .unknown: refusal(operation)
+        }
+    }
+
+    /// A client that may write to any topic may also write idempotently (KIP-679).
+    func refusalOfIdempotentWrites() -> ErrorCode? {
+        shard.authorizer?.allowsAny(request.connection.client, .write, .topic) ?? true
+            ? nil : refusal(.idempotentWrite)
+    }
+
+    private func allows(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String) -> Bool {
+        let connection = request.connection
+        let question = AccessDecisions.Question(operation: operation, kind: kind, name: name)
+        return connection.decisions.answer(to: question, at: shard.kafka.securityGeneration) {
+            shard.authorizer?.grants(connection.client, operation, kind, name) ?? true
+        }
+    }
+
+    /// Tells the audit what was refused, if anything was.
+    func tell() {
+        guard !refused.isEmpty else { return }
+        shard.audit(
+            AuditEvent(
+                request.api.name, by: request.connection.client, at: shard.wallClock, on: refused,
+                isAuditOnly ? .waived : .denied))
+        refused = []
+    }
+}
+
+extension BrokerShard {
+    /// The gate for a request, or nil if access control is off.
+    func gate(for request: RequestContext) -> RequestGate? { authorizer == nil ? nil : RequestGate(self, request) }
+}
+
+extension ResourceKind {
+    /// The error code for a refusal. It does not reveal whether the resource exists.
+    package var refusalCode: ErrorCode {
+        switch self {
+        case .topic: .topicAuthorizationFailed
+        case .group: .groupAuthorizationFailed
+        case .transactionalID: .transactionalIDAuthorizationFailed
+        case .cluster, .user: .clusterAuthorizationFailed
+        case .delegationToken: .delegationTokenAuthorizationFailed
+        }
+    }
+}
+
+/// A connection's cache of authorization results. It is cleared when the access rules change.
+struct AccessDecisions {
+    struct Question: Hashable {
+        let operation: AccessOperation
+        let kind: ResourceKind
+        let name: String
+    }
+
+    private static let countMax = 1_000
+    private var generation: UInt64 = 0
+    private var answers: [Question: Bool] = [:]
+
+    mutating func answer(to question: Question, at generation: UInt64, by decide: () -> Bool) -> Bool {
+        if generation != self.generation { (self.generation, answers) = (generation, [:]) }
+        if let known = answers[question] { return known }
+        if answers.count >= Self.countMax { answers = [:] }
+        let answer = decide()
+        answers[question] = answer
+        return answer
+    }
+}

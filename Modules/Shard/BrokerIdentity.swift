@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import Settings
+
+/// The facts about a broker that stay fixed from start to stop. All its shards have the same value.
+package struct BrokerIdentity: Sendable {
+    package let id: NodeID
+    package let clusterID: String
+    package let incarnation: IncarnationID
+    package let rack: String?
+    package let shardCount: Int
+    /// The absolute path, for messages and reports.
+    package let dataDirectory: String
+    /// If false, each client is told the address that it connected to.
+    package let hasAdvertisedListeners: Bool
+    /// The settings given at start. Dynamic settings override them.
+    package let settings: BrokerSettings
+    /// When the node began to start.
+    package var startedAt = Timestamp.none
+    /// Whether the previous process left proof of a clean shutdown. The logs alone cannot show this: a log that has
+    /// lost its last records entirely looks cleanly closed. Only the controller knows whether the proof is from the
+    /// latest run.
+    var stoppedInOrder = true
+    /// Files and sockets that the process may have open.
+    var descriptorCountMax = Int.max
+    /// The usage of the tenants that have quotas. All shards share this table.
+    package let tenants = TenantTable()
+    /// The schema registry of this process, once it has started.
+    package let registry = SchemaRegistrySlot()
+
+    package init(
+        id: NodeID, clusterID: String, incarnation: IncarnationID, rack: String?, shardCount: Int,
+        dataDirectory: String,
+        hasAdvertisedListeners: Bool, settings: BrokerSettings, startedAt: Timestamp = .none,
+        stoppedInOrder: Bool = true, descriptorCountMax: Int = .max
+    ) {
+        (self.id, self.clusterID, self.incarnation, self.rack) = (id, clusterID, incarnation, rack)
+        (self.shardCount, self.dataDirectory) = (shardCount, dataDirectory)
+        (self.hasAdvertisedListeners, self.settings, self.startedAt) = (hasAdvertisedListeners, settings, startedAt)
+        self.stoppedInOrder = stoppedInOrder
+        self.descriptorCountMax = descriptorCountMax
+    }
+
+    /// The most replicas that the broker accepts. Each keeps a file open, and a quarter of all descriptors is reserved
+    /// for connections.
+    ///
+    /// - Parameter closedSegmentCount: The number of inactive segments, which are open while they are read.
+    func replicaCountMax(besides closedSegmentCount: Int) -> Int {
+        max(0, descriptorCountMax / 4 * 3 - closedSegmentCount)
+    }
+}

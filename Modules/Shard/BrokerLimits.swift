@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Groups
+package import Settings
+internal import Transactions
+
+/// The limits of one shard.
+package struct BrokerLimits: Sendable {
+    var groups = GroupLimits()
+    var transactions = TransactionLimits()
+    /// The longest long poll. A fetch that asks to wait longer gets an empty response after this time.
+    package var fetchWaitMillisecondsMax: Int64 = 60_000
+    /// Most record bytes in one fetch response, a first batch excepted (`fetch.max.bytes`).
+    package var fetchByteCountMax = 55 << 20
+    /// The longest that records produced with acks=0 or 1 stay unsynchronized while no request waits for them.
+    var lazySynchronizeMilliseconds: Int64 = 20
+    /// The same limit for topics with `write.caching`, where no request ever waits for the disk.
+    var cachedSynchronizeMilliseconds: Int64 = 1_000
+    package var telemetryByteCountMax = 1 << 20
+    /// Bytes of unanswered requests above which a connection is not read (`myelin.connection.request.bytes.max`).
+    package var connectionRequestByteCountMax = 16 << 20
+    /// A connection that was paused because of its output reads again below this.
+    package var resumeOutputByteCount = 1 << 20
+    /// `replica.lag.time.max.ms`.
+    var replicaLagMilliseconds: Int64 = 5_000
+    /// The interval between retention checks.
+    var retentionCheckMilliseconds: Int64 = 300_000
+
+    package init(_ settings: BrokerSettings) {
+        fetchByteCountMax = settings[.fetchBytesMax]
+        telemetryByteCountMax = settings[.telemetryBytesMax]
+        connectionRequestByteCountMax = settings[.connectionRequestBytesMax]
+        replicaLagMilliseconds = Int64(settings[.replicaLagMillisecondsMax])
+        retentionCheckMilliseconds = Int64(settings[.retentionCheckIntervalMilliseconds])
+        groups.sessionTimeoutMillisecondsMin = Int32(clamping: settings[.groupSessionTimeoutMillisecondsMin])
+        groups.sessionTimeoutMillisecondsMax = Int32(clamping: settings[.groupSessionTimeoutMillisecondsMax])
+        groups.initialRebalanceDelayMilliseconds = Int32(clamping: settings[.groupInitialRebalanceDelayMilliseconds])
+        groups.memberCountMax = min(settings[.groupSizeMax], groups.memberCountMax)
+        groups.offsetMetadataLengthMax = settings[.offsetMetadataBytesMax]
+        groups.offsetsRetentionMilliseconds = Int64(settings[.offsetsRetentionMinutes]) * 60_000
+        groups.retentionCheckIntervalMilliseconds = Int64(settings[.offsetsRetentionCheckIntervalMilliseconds])
+        transactions.timeoutMillisecondsMax = Int32(clamping: settings[.transactionTimeoutMillisecondsMax])
+        transactions.expirationMilliseconds = Int64(settings[.transactionalIDExpirationMilliseconds])
+        transactions.expirationCheckMilliseconds = Int64(
+            settings[.transactionalIDExpirationCheckIntervalMilliseconds])
+    }
+}

@@ -1,0 +1,358 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+internal import ControllerNode
+internal import DequeModule
+internal import KafkaProtocol
+package import Metadata
+package import NodeRuntime
+package import Primitives
+internal import RecordBatch
+internal import Settings
+package import StorageEngine
+internal import Transport
+
+/// One shard of a broker: the partitions, groups, connections and disk that one thread owns.
+///
+/// Everything here runs on the shard's loop, in rounds (docs/decisions/0001-shards-and-asking.md). Other shards are
+/// reached by `ask` and `tell` only.
+@usableFromInline
+package final class BrokerShard {
+    @usableFromInline package let index: Int
+    package let node: BrokerIdentity
+    package let limits: BrokerLimits
+    package let disk: any Disk
+    let driver: any ShardDriver
+    package let logger: EventLog
+    /// Present on `controllerShard` only.
+    package let duties: NodeDuties?
+    /// Serves the clients whose connections are on this shard's loop.
+    package var frontEnd: (any ShardFrontEnd)?
+    /// The metadata this shard works on, and the offset of the first record that is not in it.
+    package internal(set) var image = MetadataImage()
+    package internal(set) var imageOffset = Offset.zero
+    package internal(set) var configs: EffectiveConfigs
+    var brokerEpoch = BrokerEpoch(-1)
+    /// Whether the node is stopping. Waiting requests are then answered with whatever is available.
+    package private(set) var isDraining = false
+    /// The long polls whose partitions have moved in this round.
+    var wokenWatches: [FetchWatch] = []
+    package internal(set) var partitions: [PartitionID: Partition] = [:]
+    package internal(set) var groups: [PartitionIndex: GroupCoordinatorDriver] = [:]
+    /// One ledger for each partition of `__loss_manifest` that this shard leads.
+    var lossLedgers: [PartitionID: LossLedger] = [:]
+    package internal(set) var transactions: [PartitionIndex: TransactionCoordinatorDriver] = [:]
+    /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
+    var peerCalls: PeerCalls?
+    /// Checks records against their schemas. Nil in a node without threads.
+    var schemaAdmission: SchemaAdmission?
+    package internal(set) var directory = DirectoryHealth.healthy
+    /// The folders of deleted partitions that have been renamed but not yet removed.
+    var markedDeleted: [String] = []
+    package var entropy: Entropy
+    package internal(set) var metrics = ShardMetrics()
+    /// The producer ids that this shard can still hand out.
+    var producerIDs: Range<Int64> = 0..<0
+    var producerIDWaiters: [(Result<ProducerID, ProducerIDRefusal>) -> Void] = []
+    let codecs = CodecWorkspace()
+    /// The tenants that are over their storage quota.
+    var fullTenants: [String: StorageExcess] = [:]
+    /// Checks access rules. If nil, every client may do everything.
+    package internal(set) var authorizer: Authorizer?
+    /// Records changes, logins and refusals in the audit log. Nil if auditing is off.
+    package private(set) var auditing: Auditing?
+    /// Counts what clients use. Nil while the cluster has no `__usage`.
+    package internal(set) var usage: ShardMeter?
+    package private(set) lazy var replicator = Replicator(shard: self)
+    private(set) lazy var synchronizer = Synchronizer(shard: self, secrets: secrets)
+    private(set) lazy var lossReports = LossReports(shard: self)
+    package private(set) lazy var repairer = Repairer(shard: self)
+    private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
+
+    private let secrets: Entropy
+    private var timers = Timers()
+    private var diskWaiters: [DiskTicket: (DiskCompletion.Outcome) -> Void] = [:]
+    private var lastTicket: UInt64 = 0
+    private var lastWatch: UInt64 = 0
+    private var dirty: [Partition] = []
+    /// A spare buffer that is swapped with `dirty`, so that a round does not allocate.
+    private var writing: [Partition] = []
+    /// See `roundTime`.
+    private var knownTime: (now: Instant, wall: Timestamp)?
+    /// The topics deleted since the start. Producers may mistake a new topic of the same name for the old one.
+    var deletedNames: Set<String> = []
+    /// The pause before the next attempt to open the partitions that failed to open.
+    var openingPause = openingPauseMin
+    var isOpeningSoon = false
+    /// The partitions that the disk keeps refusing to open or write, in their current leader epoch.
+    var refusals: [PartitionID: DiskRefusal] = [:]
+    /// The partitions that have pending requests with a deadline.
+    private var awaited: [Partition] = []
+    /// The truncations that leaders have ordered, waiting to run one at a time.
+    var discards = Deque<() -> Void>()
+    /// When the process last resumed after being suspended. Time before that does not count as a disk stall.
+    var resumedAt: Instant?
+    private var outboxes: [Outbox]
+    private var completions: [DiskCompletion] = []
+
+    /// - Parameter secrets: Randomness that no client may predict. A simulation passes nil, which uses `entropy`.
+    package init(
+        index: Int, node: BrokerIdentity, limits: BrokerLimits, disk: any Disk, driver: any ShardDriver,
+        entropy: Entropy, secrets: Entropy? = nil, logger: EventLog
+    ) {
+        self.index = index
+        self.node = node
+        self.limits = limits
+        self.disk = disk
+        self.driver = driver
+        self.entropy = entropy
+        self.logger = logger
+        duties = index == Self.controllerShard ? NodeDuties() : nil
+        configs = EffectiveConfigs(settings: node.settings, image: image, node: node.id)
+        authorizer = node.settings.accessPolicy.map { Authorizer($0) }
+        outboxes = Array(repeating: Outbox(), count: node.shardCount)
+        self.secrets = secrets ?? entropy
+        auditing = Auditing(shard: self)
+    }
+
+    package var now: Instant { driver.now }
+    package var wallClock: Timestamp { driver.wallClock }
+
+    /// The clocks as they were first read in this round, or after its latest write. The data path uses this instead
+    /// of reading them for each request.
+    package var roundTime: (now: Instant, wall: Timestamp) {
+        if let knownTime { return knownTime }
+        let time = (driver.now, driver.wallClock)
+        knownTime = time
+        return time
+    }
+}
+
+// MARK: Asking other shards
+
+extension BrokerShard {
+    /// The shard that owns a partition. Consecutive partitions go to consecutive shards, which spreads a topic evenly.
+    package func shard(of partition: PartitionID) -> Int {
+        let mixed = (partition.topic.low ^ partition.topic.high) &* 0x9e37_79b9_7f4a_7c15
+        return Int((mixed >> 32 &+ UInt64(UInt32(bitPattern: partition.index.rawValue))) % UInt64(node.shardCount))
+    }
+
+    /// Puts a question to a shard; `continuation` gets the answer here, in this round when the shard is this one.
+    ///
+    /// Questions from one shard to another arrive in the order they were asked.
+    package func ask<Answer: Sendable>(
+        _ target: Int, _ question: @escaping @Sendable (BrokerShard, @escaping (Answer) -> Void) -> Void,
+        then continuation: @escaping (Answer) -> Void
+    ) {
+        guard target != index else { return question(self, continuation) }
+        let home = index
+        let carried = LoopConfined(Continuation(run: continuation), home: home)
+        tell(target) { shard in
+            question(shard) { answer in shard.tell(home) { origin in carried.value(on: origin).run(answer) } }
+        }
+    }
+
+    /// Like `ask`, for work that has no answer.
+    ///
+    /// - Parameter isUrgent: If false, another shard is not woken for the work, which goes with the next that is.
+    package func tell(_ target: Int, isUrgent: Bool = true, _ work: @escaping @Sendable (BrokerShard) -> Void) {
+        guard target != index else { return work(self) }
+        outboxes[target].work.append(ShardWork(run: work))
+        if isUrgent { outboxes[target].isUrgent = true }
+    }
+
+    /// Puts the same question to every shard; the answers come in the order of the shards.
+    package func askAll<Answer: Sendable>(
+        _ question: @escaping @Sendable (BrokerShard, @escaping (Answer) -> Void) -> Void,
+        then continuation: @escaping ([Answer]) -> Void
+    ) {
+        let gathered = Gathering<Answer>(count: node.shardCount, then: continuation)
+        for target in 0..<node.shardCount {
+            ask(target, question) { gathered.set($0, at: target) }
+        }
+    }
+}
+
+/// The work for another shard, which is handed over once a round.
+private struct Outbox {
+    var work: [ShardWork] = []
+    var isUrgent = false
+
+    mutating func take() -> [ShardWork] {
+        // The buffer is handed over with the work. The next round probably needs as much capacity.
+        var taken: [ShardWork] = []
+        taken.reserveCapacity(work.count)
+        swap(&taken, &work)
+        isUrgent = false
+        return taken
+    }
+}
+
+/// A callback that waits for an answer. It is wrapped in a struct for the same reason as `ShardWork`.
+private struct Continuation<Answer> {
+    let run: (Answer) -> Void
+}
+
+/// Collects a known number of answers that come in any order.
+package final class Gathering<Answer> {
+    private var answers: [Answer?]
+    private var missing: Int
+    private let continuation: ([Answer]) -> Void
+
+    package init(count: Int, then continuation: @escaping ([Answer]) -> Void) {
+        answers = Array(repeating: nil, count: count)
+        missing = count
+        self.continuation = continuation
+    }
+
+    package func set(_ answer: Answer, at place: Int) {
+        precondition(answers[place] == nil, "answer \(place) came twice")
+        answers[place] = answer
+        missing -= 1
+        if missing == 0 { continuation(answers.compactMap(\.self)) }
+    }
+}
+
+// MARK: Rounds
+
+extension BrokerShard {
+    /// Runs work that other shards posted.
+    package func receive(_ work: [ShardWork]) {
+        for item in work { item.run(self) }
+    }
+
+    /// Runs the callbacks of completed disk operations.
+    package func diskCompleted() {
+        var taken: [DiskCompletion] = []
+        swap(&taken, &completions)
+        disk.takeCompletions(into: &taken)
+        for completion in taken { diskWaiters.removeValue(forKey: completion.ticket)?(completion.outcome) }
+        taken.removeAll(keepingCapacity: true)
+        completions = taken
+    }
+
+    /// Runs the timers that are due.
+    package func timePassed() {
+        let now = driver.now
+        while let action = timers.takeDue(at: now) { action() }
+    }
+
+    /// Ends a round with one write per partition, one write of the journal and one hand-over per target shard. The loop
+    /// then flushes each connection that has output, once.
+    package func endRound() {
+        duties?.turnController(on: self)
+        repeat {
+            writeDirtyPartitions()
+            replicator.endRound()
+            // A response may let its connection go on to a request that stages or wakes more.
+            while let watch = wokenWatches.popLast() { watch.read() }
+            synchronizer.endRound()
+        } while !dirty.isEmpty || !wokenWatches.isEmpty
+        disk.flushSubmissions()
+        for target in outboxes.indices where outboxes[target].isUrgent {
+            driver.post(outboxes[target].take(), to: target)
+        }
+        knownTime = nil
+        if let deadline = timers.nextDeadline { driver.wake(at: deadline) }
+    }
+
+    /// Schedules the staged appends of `partition` to be written when the round ends.
+    func markDirty(_ partition: Partition) { dirty.append(partition) }
+
+    /// Notes that a request waits on `partition`, so that the end of the round considers a synchronize.
+    package func markAwaited(_ partition: Partition) { synchronizer.consider(partition) }
+
+    /// Prepares to stop: ends long polls and stops the group and transaction coordinators.
+    package func beginDraining() {
+        isDraining = true
+        for coordinatorDriver in groups.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
+        for coordinatorDriver in transactions.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
+        for partition in partitions.values { partition.wakeWatchers() }
+    }
+
+    /// Drops all pending callbacks after the loop has ended. This releases what they retain, including this shard.
+    package func abandon() {
+        timers = Timers()
+        (diskWaiters, producerIDWaiters) = ([:], [])
+        outboxes = Array(repeating: Outbox(), count: node.shardCount)
+        (partitions, groups, transactions, lossLedgers) = ([:], [:], [:], [:])
+        (dirty, wokenWatches, awaited) = ([], [], [])
+        synchronizer.abandon()
+        discards = []
+        frontEnd?.abandon()
+        (auditing, usage) = (nil, nil)
+        duties?.abandon()
+        replicator.links = nil
+        repairer.reader = nil
+    }
+
+    private func writeDirtyPartitions() {
+        // A reply may stage more appends, as a group coordinator's does. The next pass writes those.
+        while !dirty.isEmpty {
+            swap(&dirty, &writing)
+            for partition in writing {
+                let now = roundTime.now
+                knownTime = nil
+                let fault = partition.writeStaged(on: disk, at: now)
+                if let fault { noteFault(fault) }
+                note(diskRefuses: fault?.isRefusal == true, partition.id)
+                synchronizer.consider(partition)
+                watchDeadlines(of: partition)
+            }
+            writing.removeAll(keepingCapacity: true)
+        }
+    }
+
+    /// The interval between checks for requests that have timed out.
+    private static let deadlineMilliseconds: Int64 = 200
+
+    /// Schedules the timeout check for requests that wait on `partition`.
+    package func watchDeadlines(of partition: Partition) {
+        guard partition.hasDeadlines, !partition.isWatchedForDeadlines else { return }
+        partition.isWatchedForDeadlines = true
+        awaited.append(partition)
+        guard awaited.count == 1 else { return }
+        schedule(afterMilliseconds: Self.deadlineMilliseconds) { [self] in
+            let round = awaited
+            awaited.removeAll(keepingCapacity: true)
+            for partition in round {
+                partition.isWatchedForDeadlines = false
+                partition.failOverdue(at: now)
+                watchDeadlines(of: partition)
+            }
+        }
+    }
+}
+
+// MARK: Disk and time
+
+extension BrokerShard {
+    func nextTicket() -> DiskTicket {
+        lastTicket += 1
+        return DiskTicket(lastTicket)
+    }
+
+    /// A new id for a watcher of partitions on this shard.
+    func nextWatch() -> UInt64 {
+        lastWatch += 1
+        return lastWatch
+    }
+
+    /// Calls `continuation` when the operation submitted under `ticket` has finished.
+    func awaitDisk(_ ticket: DiskTicket, _ continuation: @escaping (DiskCompletion.Outcome) -> Void) {
+        diskWaiters[ticket] = continuation
+    }
+
+    /// Runs `action` at `deadline` or soon after, never before.
+    @discardableResult
+    package func schedule(at deadline: Instant, _ action: @escaping () -> Void) -> TimerID {
+        timers.set(at: deadline, action)
+    }
+
+    @discardableResult
+    package func schedule(afterMilliseconds milliseconds: Int64, _ action: @escaping () -> Void) -> TimerID {
+        schedule(at: driver.now.advanced(byMilliseconds: milliseconds), action)
+    }
+
+    package func cancel(_ timer: TimerID) { timers.cancel(timer) }
+}

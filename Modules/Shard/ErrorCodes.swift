@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import KafkaProtocol
+internal import Primitives
+internal import RecordBatch
+internal import StorageEngine
+
+// Kafka's error codes for failed appends and reads. Brokers also use them to tell each other about transactions.
+
+/// An error code can serve as an error by itself when there are no further details.
+extension ErrorCode: Error {}
+
+extension ProduceFailure {
+    package var kafkaCode: ErrorCode {
+        switch self {
+        case .unknownPartition, .partitionGone: .unknownTopicOrPartition
+        case .unknownTopicID: .unknownTopicID
+        case .unauthorized(let code): code
+        case .invalidAcks: .invalidRequiredAcks
+        case .malformed: .corruptMessage
+        case .invalid(let refusal): refusal.kafkaCode
+        case .noTransactionalID: .transactionalIDAuthorizationFailed
+        case .controlBatch, .invalidRecords: .invalidRecord
+        case .coordinator(let code): code
+        case .internalTopic: .invalidTopicException
+        case .tenantIsFull: .policyViolation
+        case .refused(let refusal): refusal.kafkaCode
+        case .storage, .directory: .kafkaStorageError
+        case .timedOut: .requestTimedOut
+        case .notLeader, .shuttingDown: .notLeaderOrFollower
+        // Every client retries this code, and knows that nothing was written.
+        case .notEnoughReplicas, .validationUndecided: .notEnoughReplicas
+        }
+    }
+
+    /// The error message, or nil if the code is enough.
+    package var message: String? {
+        switch self {
+        case .invalid(let refusal): refusal.message
+        case .invalidRecords(let invalid): invalid.message
+        case .validationUndecided(let reason): reason
+        case .tenantIsFull(let excess): excess.message
+        case .noTransactionalID: "the batch is part of a transaction, and the request names no transactional id"
+        case .controlBatch: "only brokers write control batches"
+        case .internalTopic: "only the broker writes to this topic"
+        case .refused(.endOffsetChanged(let end)): "the partition ends at offset \(end)"
+        case .notEnoughReplicas(let inSync, let min):
+            "\(inSync) replicas are in sync, and min.insync.replicas asks for \(min): retry when more brokers are back"
+        case .directory(.full): "the disk of the broker is full: retry when space has been freed"
+        case .directory: "the data folder of the broker takes no writes"
+        case .storage(let fault): "the log cannot be written: \(fault)"
+        case .invalidAcks: "acks must be -1, 0 or 1"
+        default: nil
+        }
+    }
+
+    /// The invalid records by their index in the batch (KIP-467). Empty if the whole batch is at fault.
+    package var recordErrors: [(index: Int, reason: String?)] {
+        switch self {
+        case .invalid(.malformedRecord(_, let index, _)): [(index, message)]
+        // Clients show the reason with the record. Only a few get one, to keep the response small.
+        case .invalid(.refusedRecords(let indexes, _)): indexes.enumerated().map { ($1, $0 < 3 ? message : nil) }
+        case .invalidRecords(let invalid): invalid.entries
+        default: []
+        }
+    }
+}
+
+extension BatchRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .tooLarge, .undecompressible(.tooLarge): .messageTooLarge
+        case .malformed, .checksumMismatch, .undecompressible: .corruptMessage
+        case .unsupportedMagic: .unsupportedForMessageFormat
+        case .unknownCodec: .unsupportedCompressionType
+        case .reservedAttributes, .timestampTypeSetByProducer, .recordCountMismatch, .inconsistentProducer,
+            .malformedRecord, .trailingBytes, .refusedRecords(_, .missingKey):
+            .invalidRecord
+        case .refusedRecords(_, .timestampOutOfRange): .invalidTimestamp
+        }
+    }
+
+    var message: String {
+        switch self {
+        case .tooLarge(let byteCount, let limit):
+            "the batch has \(byteCount) bytes and the topic takes \(limit): raise max.message.bytes or send less"
+        case .undecompressible(.tooLarge(_, let byteCount, let limit)):
+            "the batch of \(byteCount) bytes expands to more than \(limit): send fewer records at once"
+        case .refusedRecords(let indexes, let first):
+            indexes.count == 1 ? first.message : "several records are refused; \(first.message)"
+        default: "invalid batch: \(self)"
+        }
+    }
+}
+
+extension RecordRefusal {
+    fileprivate var message: String {
+        switch self {
+        case .missingKey(let index): "record \(index) has no key, and the topic is compacted"
+        case .timestampOutOfRange(let index, let time, let earliest, let latest):
+            "record \(index) has time \(time), and the topic takes \(earliest) to \(latest)"
+        }
+    }
+}
+
+extension AppendRefusal {
+    var kafkaCode: ErrorCode {
+        switch self {
+        case .failed, .closed: .kafkaStorageError
+        case .outOfOrderSequence: .outOfOrderSequenceNumber
+        case .unknownProducer: .unknownProducerID
+        case .invalidProducerEpoch: .invalidProducerEpoch
+        case .transactionIsOpen: .invalidTxnState
+        case .transactionCoordinatorFenced: .transactionCoordinatorFenced
+        case .endOffsetChanged: .endOffsetChanged
+        case .batchTooLarge: .recordListTooLarge
+        case .staleLeaderEpoch: .notLeaderOrFollower
+        }
+    }
+}
+
+extension ReadFailure {
+    package var kafkaCode: ErrorCode {
+        switch self {
+        case .unknownPartition: .unknownTopicOrPartition
+        case .unknownTopicID: .unknownTopicID
+        case .unauthorized(let code): code
+        case .notLeader: .notLeaderOrFollower
+        case .offsetNotAvailable: .offsetNotAvailable
+        case .fencedLeaderEpoch: .fencedLeaderEpoch
+        case .unknownLeaderEpoch: .unknownLeaderEpoch
+        case .log(let refusal): refusal.kafkaCode
+        }
+    }
+}
+
+extension ReadRefusal {
+    package var kafkaCode: ErrorCode {
+        switch self {
+        case .offsetOutOfRange: .offsetOutOfRange
+        case .disk(let fault) where fault.isTemporary: .requestTimedOut
+        case .cold, .damaged, .disk, .closed: .kafkaStorageError
+        }
+    }
+}

@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ClusterSecurity
+package import Groups
+internal import Metadata
+internal import Metering
+package import Primitives
+internal import Replication
+internal import StorageEngine
+
+/// Counts what the clients of one shard write, read and store. It exists while the cluster has the topic `__usage`.
+///
+/// - SeeAlso: docs/decisions/0028-usage.md
+package final class ShardMeter {
+    private unowned let shard: BrokerShard
+    /// Present on `controllerShard` only.
+    let reporter: UsageReporter?
+    package private(set) lazy var recounter = Recounter(shard: shard)
+    private var reads = ReadMeter()
+    /// Facts that were complete before the next report: of ended leaderships, and of recounts.
+    private var facts = FactSheet()
+    private var hasAskedForReport = false
+
+    init(shard: BrokerShard) {
+        self.shard = shard
+        reporter = shard.index == BrokerShard.controllerShard ? UsageReporter(shard: shard) : nil
+    }
+
+    // MARK: Writes
+
+    /// Begins to count a partition that this broker leads.
+    func beginCounting(_ partition: Partition, isFirst: Bool = false) {
+        guard MeteredTopic.isMetered(partition.topic) else { return }
+        partition.usage = self
+        partition.meter = WriteMeter(
+            partition: partition.id.index, leaderEpoch: partition.leaderEpoch, from: partition.log.writtenOffset,
+            isFirst: isFirst, at: shard.now)
+        // The first fact reveals what the previous leader did not report.
+        reportSoon()
+    }
+
+    func endCounting(_ partition: Partition) {
+        guard partition.meter != nil else { return }
+        sample(partition, isLast: true)
+        (partition.meter, partition.usage) = (nil, nil)
+        reportSoon()
+    }
+
+    private func sample(_ partition: Partition, isLast: Bool) {
+        let sample = WriteMeter.Sample(
+            highWatermark: partition.highWatermark, byteCount: partition.log.byteCount,
+            followers: shard.followers(of: partition), now: shard.now)
+        if let fact = partition.meter?.takeFact(sample, isLast: isLast) { add(fact, of: partition) }
+    }
+
+    func add(_ fact: WriteFact, of partition: Partition) {
+        facts[MeteredTopic(partition.topic, partition.id.topic)].writes.append(fact)
+    }
+
+    // MARK: Reads
+
+    /// - Parameter rack: The consumer's rack; empty if it names none.
+    package func sent(
+        _ offsets: Range<Offset>, byteCount: Int, of partition: PartitionID, to consumer: ClientIdentity,
+        in rack: String
+    ) {
+        // A portal that shows or archives records is not one of the topic's consumers.
+        guard consumer.node == nil, let topic = shard.image.catalog.topic(partition.topic)?.name,
+            MeteredTopic.isMetered(topic)
+        else {
+            return
+        }
+        reads.sent(
+            offsets, byteCount: byteCount, of: partition, topic: topic, to: consumer.principal.name,
+            isCrossRack: !rack.isEmpty && rack != shard.node.rack ?? rack)
+    }
+
+    package func committed(_ commit: Groups.OffsetCommitRequest, by consumer: ClientIdentity) {
+        for name in Set(commit.partitions.map(\.partition.topic)) where MeteredTopic.isMetered(name) {
+            guard let id = shard.image.catalog.topic(named: name)?.id else { continue }
+            reads.committed(
+                to: MeteredTopic(name, id), group: commit.group.rawValue, by: consumer.principal.name)
+        }
+    }
+
+    // MARK: Reports
+
+    /// Asks for a report before the interval is over, because something happened that a crash should not take along.
+    func reportSoon() {
+        guard !hasAskedForReport else { return }
+        hasAskedForReport = true
+        shard.ask(BrokerShard.controllerShard, { shard, done in done(shard.usage?.reporter?.reportSoon() ?? ()) }) {}
+    }
+
+    /// Everything that was counted since the last call.
+    ///
+    /// - Parameter isLast: Whether the broker is stopping.
+    func takeFacts(isLast: Bool) -> FactSheet {
+        for partition in shard.partitions.values where partition.meter != nil {
+            if isLast { endCounting(partition) } else { sample(partition, isLast: false) }
+        }
+        reads.drain(into: &facts)
+        defer { (facts, hasAskedForReport) = (FactSheet(), false) }
+        return facts
+    }
+}
+
+extension BrokerShard {
+    /// Begins or ends counting when `__usage` was created or deleted.
+    func followUsageTopic() {
+        let exists = image.catalog.topic(named: InternalTopic.usage.name) != nil
+        guard exists != (usage != nil) else { return }
+        if exists {
+            usage = ShardMeter(shard: self)
+            for partition in partitions.values where partition.isLeader {
+                usage?.beginCounting(partition, isFirst: true)
+            }
+        } else {
+            for partition in partitions.values { (partition.meter, partition.usage) = (nil, nil) }
+            usage = nil
+        }
+    }
+
+    /// Sends the last report of this run, or saves it for the next run. Runs on `controllerShard`.
+    package func endUsage(then done: @escaping () -> Void) {
+        if let reporter = usage?.reporter { reporter.end(then: done) } else { done() }
+    }
+
+    /// Where the followers of a partition are that this broker leads.
+    func followers(of partition: Partition) -> Followers {
+        let followers = partition.leader?.assignment.replicas.filter { $0 != node.id } ?? []
+        return Followers(
+            count: Int64(followers.count),
+            crossRackCount: Int64(followers.count { image.broker($0)?.rack != node.rack }))
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Groups
+package import Primitives
+package import Transactions
+
+/// The metrics of the groups in one partition of `__consumer_offsets`.
+package struct GroupNumbers: Sendable {
+    /// The number of groups in each state, in the order of `GroupState.allCases`.
+    package private(set) var counts = [Int](repeating: 0, count: GroupState.allCases.count)
+    package private(set) var memberCount = 0
+    package let completedRebalanceCount: Int
+
+    package init(_ coordinator: GroupCoordinator) {
+        completedRebalanceCount = coordinator.counts.completedRebalances
+        for group in coordinator.groupIDs {
+            guard let summary = coordinator.summary(of: group),
+                let place = GroupState.allCases.firstIndex(of: summary.state)
+            else { continue }
+            counts[place] += 1
+            memberCount += summary.memberCount
+        }
+    }
+}
+
+/// The metrics of the transactions in one partition of `__transaction_state`.
+package struct TransactionNumbers: Sendable {
+    package let countByState: [TransactionState: Int]
+    package let counts: TransactionCounts
+    package let markerBacklog: Int
+    /// The age of the oldest open transaction, or 0 if none is open.
+    package let oldestMilliseconds: Int64
+
+    package init(_ coordinatorDriver: TransactionCoordinatorDriver, at wall: Timestamp) {
+        countByState = coordinatorDriver.coordinator.countByState
+        counts = coordinatorDriver.coordinator.counts
+        markerBacklog = coordinatorDriver.deliveryCount
+        oldestMilliseconds =
+            coordinatorDriver.coordinator.oldestOpen.map { max(0, wall.rawValue - $0.startedAt.rawValue) } ?? 0
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+package import Primitives
+internal import Replication
+package import StorageEngine
+
+/// The metrics of one partition.
+package struct PartitionNumbers: Sendable {
+    package let topic: String
+    package let index: PartitionIndex
+    package let isInternal: Bool
+    package let isFailed: Bool
+    package let byteCount: Int64
+    package let logStartOffset: Offset
+    package let logEndOffset: Offset
+    package let appendedByteCount: UInt64
+    package let appendedRecordCount: UInt64
+    package let appendedBatchCount: UInt64
+    package let fetchedByteCount: UInt64
+    package let invalidRecordCounts: [SchemaChecks.Count: Int]
+    package let damages: [LogDamage.Evidence]
+    package let status: PartitionStatus
+    /// Nil when its topic is not compacted.
+    package let dirtyByteCount: Int64?
+
+    package init(_ partition: Partition, _ status: PartitionStatus, at wall: Timestamp) {
+        self.status = status
+        dirtyByteCount = partition.compactionStatus(at: wall)?.dirtyByteCount
+        topic = partition.topic
+        index = partition.id.index
+        isInternal = partition.settings.isInternal
+        if case .failed = partition.log.state { isFailed = true } else { isFailed = false }
+        byteCount = partition.log.byteCount
+        logStartOffset = partition.log.logStartOffset
+        logEndOffset = partition.log.logEndOffset
+        appendedByteCount = partition.appendedByteCount
+        appendedRecordCount = partition.appendedRecordCount
+        appendedBatchCount = partition.appendedBatchCount
+        fetchedByteCount = partition.fetchedByteCount
+        invalidRecordCounts = partition.schemaChecks?.counts ?? [:]
+        damages = partition.log.damages.map(\.evidence)
+    }
+}
+
+/// The replication state of a partition, as its shard sees it.
+package struct PartitionStatus: Sendable {
+    package var isLed = false
+    package var isOffline = false
+    package var isUnderReplicated = false
+    package var isUnderMinInSync = false
+    package var isAtMinInSync = false
+    package var isReassigning = false
+    package var followers: [FollowerLag] = []
+}
+
+/// How far a follower is behind in one partition.
+package struct FollowerLag: Sendable {
+    package let follower: NodeID
+    package let recordCount: Int64
+    /// The time since the follower was last caught up, or 0 if it is caught up now.
+    package let nanoseconds: Int64
+}
+
+extension BrokerShard {
+    package func status(of partition: Partition) -> PartitionStatus {
+        var status = PartitionStatus()
+        guard let image = image.partition(partition.id) else { return status }
+        status.isOffline = image.isOffline
+        guard let leader = partition.leader else { return status }
+        let inSyncMin = partition.settings.inSyncReplicasMin
+        status.isLed = true
+        status.isUnderReplicated = image.isUnderReplicated
+        status.isUnderMinInSync = image.isUnderMinInSync(inSyncMin)
+        status.isAtMinInSync =
+            image.inSyncReplicas.count == inSyncMin && image.inSyncReplicas.count < image.replicas.count
+        status.isReassigning = image.isReassigning
+        let now = now
+        status.followers = leader.views.map { view in
+            let since = view.lastCaughtUp ?? partition.leadingSince
+            return FollowerLag(
+                follower: view.node, recordCount: max(0, view.lag),
+                nanoseconds: view.lag > 0 ? max(0, now.nanoseconds - since.nanoseconds) : 0)
+        }
+        return status
+    }
+}

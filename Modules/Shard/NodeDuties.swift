@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ControllerNode
+internal import Primitives
+internal import StorageEngine
+
+/// What a broker has once and not for each shard. It belongs to `BrokerShard.controllerShard`.
+package final class NodeDuties {
+    /// Present in a standalone node, which runs its own controller.
+    package var controller: MetadataController?
+    /// The way to the active controller.
+    package var controllerPort: (any ControllerPort)?
+    /// Keeps the broker registered with the cluster.
+    package var membership: Membership?
+    /// Present if `log.cleaner.enable` is true.
+    package internal(set) var cleaner: Cleaner?
+    /// The contents and health of the data folder.
+    var logDirectory: LogDirectory?
+    /// Whether a round of the tenants' quotas is scheduled or under way.
+    var runsQuotaRounds = false
+    /// The deadline of the timer that is set to wake the controller.
+    private var controllerDeadline: Instant?
+
+    /// Lets the node's own controller do its pending work, and sets a timer so that a round runs at its next deadline.
+    func turnController(on shard: BrokerShard) {
+        guard let controller else { return }
+        if controller.hasWork || controller.nextDeadline <= shard.now {
+            controller.turn(at: shard.wallClock, now: shard.now)
+        }
+        let deadline = controller.nextDeadline
+        guard deadline != controllerDeadline else { return }
+        controllerDeadline = deadline
+        guard deadline != .distantFuture else { return }
+        shard.schedule(at: deadline) { [self] in if controllerDeadline == deadline { controllerDeadline = nil } }
+    }
+
+    /// Releases everything that refers to the shard.
+    func abandon() { (membership, controllerPort, controller, cleaner) = (nil, nil, nil, nil) }
+}

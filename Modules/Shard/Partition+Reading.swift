@@ -1,0 +1,428 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import KafkaProtocol
+internal import Metadata
+package import Primitives
+internal import Replication
+internal import Settings
+package import StorageEngine
+package import Transport
+
+/// Records found for a fetch, on their way to the connection's shard.
+package enum FetchedRecords: Sendable {
+    case none
+    /// Records copied into memory, because they are small or had to be read from the device.
+    case bytes(SharedBytes)
+    /// Records in the page cache, which the connection sends with `sendfile`.
+    case file(FileSlice)
+
+    package var byteCount: Int {
+        switch self {
+        case .none: 0
+        case .bytes(let bytes): bytes.count
+        case .file(let slice): slice.byteCount
+        }
+    }
+}
+
+/// A range of a file. It has its own descriptor, because the log may close the file while the response is queued.
+package struct FileSlice: Sendable {
+    package let lease: DescriptorLease
+    package let position: Int64
+    package let byteCount: Int
+}
+
+/// What a read of one partition found.
+package struct PartitionRead: Sendable {
+    package var records = FetchedRecords.none
+    /// The offset after the last batch of `records`.
+    package var nextOffset = Offset.zero
+    package var highWatermark: Offset
+    package var lastStableOffset: Offset
+    package var logStartOffset: Offset
+    /// The aborted transactions whose records a `read_committed` consumer must skip.
+    package var abortedTransactions: [AbortedTransaction] = []
+    /// Where the client's log diverges from this one, if it does (KIP-595).
+    package var divergence: EpochEnd?
+    /// A replica nearer to the client, which it should read from instead (KIP-392).
+    package var preferredReplica: NodeID?
+}
+
+/// The properties of a reader that decide which replica serves it and how far it may read.
+package struct RecordReader: Sendable {
+    let mayReadFollower: Bool
+    /// Whether the reader stops at the last stable offset and needs the aborted transactions (`read_committed`).
+    let readsCommitted: Bool
+    /// The client's rack, if it sent one.
+    let rack: String?
+    /// How long the reader waits for a busy disk. After that it gets an empty result.
+    let deadline: Instant
+
+    package init(mayReadFollower: Bool, readsCommitted: Bool = false, rack: String?, deadline: Instant = .distantFuture)
+    {
+        (self.mayReadFollower, self.readsCommitted) = (mayReadFollower, readsCommitted)
+        (self.rack, self.deadline) = (rack, deadline)
+    }
+
+    /// A client, or this broker itself, that reads from leaders only.
+    static let ofLeader = RecordReader(mayReadFollower: false, rack: nil)
+}
+
+/// Why a read of one partition gives no records.
+package enum ReadFailure: Error, Sendable {
+    case unknownPartition
+    case unknownTopicID
+    case unauthorized(ErrorCode)
+    /// Another broker leads, and the client may not read from a follower.
+    case notLeader
+    /// This replica is a follower and does not have the offset yet.
+    case offsetNotAvailable
+    case fencedLeaderEpoch
+    case unknownLeaderEpoch
+    case log(ReadRefusal)
+}
+
+extension BrokerShard {
+    /// Reads below this size are copied from the page cache: a `sendfile` of its own would cost more.
+    static let copiedByteCountMax = 16 << 10
+    /// Most bytes that one read from the device asks for; more come with the next fetch.
+    static let coldByteCountMax = 1 << 20
+    /// The most device reads of index entries and batch headers that one lookup may take before it fails.
+    static let coldStepCountMax = 64
+    /// The pause before a read is retried that failed because the memory for reads was used up.
+    private static let busyDiskMilliseconds: Int64 = 5
+    /// The retry limit for reads without a deadline. It is below the clients' request timeout.
+    private static let busyDiskMillisecondsMax: Int64 = 10_000
+
+    /// Reads the batches of one partition from `target.fetchOffset` on.
+    ///
+    /// The reply comes in this round when all is in the page cache, else when the device has answered.
+    func read(
+        _ partition: Partition, _ target: FetchTarget, for reader: RecordReader = .ofLeader, byteCountMax: Int,
+        minOneBatch: Bool, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
+    ) {
+        // Until its log is known to be a prefix of the leader's, a follower may hold records that an unclean election
+        // discarded.
+        guard partition.isLeader || reader.mayReadFollower && partition.isMatched else {
+            return reply(.failure(.notLeader))
+        }
+        if let failure = checkEpoch(target.currentLeaderEpoch, of: partition) { return reply(.failure(failure)) }
+        var read = PartitionRead(
+            highWatermark: partition.highWatermark, lastStableOffset: partition.lastStableOffset,
+            logStartOffset: partition.log.logStartOffset)
+        if let divergence = divergence(of: target, in: partition) {
+            read.divergence = divergence
+            return reply(.success(read))
+        }
+        if let replica = nearerReplica(of: partition, holding: target.fetchOffset, to: reader) {
+            read.preferredReplica = replica
+            return reply(.success(read))
+        }
+        // A follower learns of commits after the leader, so an offset that it has above its high watermark is not an
+        // error.
+        if !partition.isLeader, target.fetchOffset > partition.highWatermark {
+            let isHeld = target.fetchOffset <= partition.log.logEndOffset
+            return reply(isHeld ? .success(read) : .failure(.offsetNotAvailable))
+        }
+        let request = LocatedRead(
+            partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,
+            read: read)
+        locate(request, reply: reply)
+    }
+
+    private struct LocatedRead {
+        let partition: Partition
+        let target: FetchTarget
+        let reader: RecordReader
+        let byteCountMax: Int
+        let minOneBatch: Bool
+        var read: PartitionRead
+        /// How many more times the read is retried after it finds damaged bytes.
+        var attemptsLeft = 8
+
+        var bound: Offset { reader.readsCommitted ? read.lastStableOffset : read.highWatermark }
+    }
+
+    private func locate(_ request: LocatedRead, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void) {
+        let operation = { [self] () throws(ReadRefusal) in try located(request) }
+        warming(until: request.reader.deadline, operation) { [self] found in
+            switch found {
+            case .success(.here(let records, let nextOffset, let aborted)):
+                var read = request.read
+                (read.records, read.nextOffset, read.abortedTransactions) = (records, nextOffset, aborted)
+                count(records, of: request.partition)
+                reply(.success(read))
+            case .success(.cold(let slice, let aborted)):
+                var request = request
+                request.read.abortedTransactions = aborted
+                readCold(slice, for: request, reply: reply)
+            case .failure(let refusal): fail(request, refusal, reply: reply)
+            }
+        }
+    }
+
+    private func fail(
+        _ request: LocatedRead, _ refusal: ReadRefusal, reply: (Result<PartitionRead, ReadFailure>) -> Void
+    ) {
+        guard case .disk(let fault) = refusal, fault.isTemporary else { return reply(.failure(.log(refusal))) }
+        // The disk is busy, not broken. The client gets an empty result and fetches again.
+        var read = request.read
+        read.abortedTransactions = []
+        reply(.success(read))
+    }
+
+    private func count(_ records: FetchedRecords, of partition: Partition) {
+        let byteCount = UInt64(records.byteCount)
+        partition.fetchedByteCount += byteCount
+        switch records {
+        case .none: break
+        case .bytes: metrics.readCachedByteCount += byteCount
+        case .file: metrics.readSendfileByteCount += byteCount
+        }
+    }
+
+    private enum Located {
+        case here(FetchedRecords, nextOffset: Offset, [AbortedTransaction])
+        case cold(LogSlice, [AbortedTransaction])
+
+        static let nothing = here(.none, nextOffset: .zero, [])
+    }
+
+    private func located(_ request: LocatedRead) throws(ReadRefusal) -> Located {
+        guard let slice = try slice(for: request, byteCountMax: request.byteCountMax) else { return .nothing }
+        // Bytes that this process has neither written nor verified are read into memory and verified there.
+        if request.partition.log.isVerified(slice), let records = try cachedRecords(slice) {
+            return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request))
+        }
+        let byteCountMax = min(request.byteCountMax, Self.coldByteCountMax)
+        guard let slice = try self.slice(for: request, byteCountMax: byteCountMax) else { return .nothing }
+        return .cold(slice, try aborted(in: slice, for: request))
+    }
+
+    private func aborted(
+        in slice: LogSlice, for request: LocatedRead
+    ) throws(ReadRefusal) -> [AbortedTransaction] {
+        guard request.reader.readsCommitted else { return [] }
+        return try request.partition.withLog { log throws(ReadRefusal) in
+            try log.abortedTransactions(from: request.target.fetchOffset, to: slice.nextOffset, on: disk)
+        }
+    }
+
+    /// Reads from the device.
+    ///
+    /// - Parameters:
+    ///   - deadline: After this, a busy disk is reported like any other fault.
+    ///   - retry: Called after a short pause, instead of `reply`, if other reads hold all the memory for reads. The
+    ///     file may be closed by then, so the caller must locate the bytes again.
+    func readDevice(
+        _ file: FileID, at position: Int64, count: Int, until deadline: Instant, retry: @escaping () -> Void,
+        reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
+    ) {
+        let ticket = nextTicket()
+        awaitDisk(ticket) { [self] outcome in
+            switch outcome {
+            case .read(let bytes): reply(.success(bytes))
+            case .failed(let fault) where fault.isTemporary && now < deadline:
+                _ = schedule(afterMilliseconds: Self.busyDiskMilliseconds, retry)
+            case .failed(let fault): reply(.failure(.disk(fault)))
+            case .synchronized, .removed: preconditionFailure("a read completed as \(outcome)")
+            }
+        }
+        disk.submitRead(file, at: position, count: count, ticket: ticket)
+    }
+
+    /// Until when a read that begins now may wait for a busy disk.
+    var busyDiskDeadline: Instant { now.advanced(byMilliseconds: Self.busyDiskMillisecondsMax) }
+
+    /// Runs `operation`, and repeats it after each device read that it asks for. If it needs none, the reply comes in
+    /// this round.
+    ///
+    /// - Parameter deadline: How long to wait for a busy disk. Nil means `busyDiskDeadline`.
+    package func warming<Value>(
+        stepsLeft: Int = coldStepCountMax, until deadline: Instant? = nil,
+        _ operation: @escaping () throws(ReadRefusal) -> Value, reply: @escaping (Result<Value, ReadRefusal>) -> Void
+    ) {
+        do {
+            reply(.success(try operation()))
+        } catch .cold(let file, let position, let byteCount) where stepsLeft > 0 {
+            let deadline = deadline ?? busyDiskDeadline
+            let goOn = { [self] (stepsLeft: Int) in
+                warming(stepsLeft: stepsLeft, until: deadline, operation, reply: reply)
+            }
+            readDevice(file, at: position, count: byteCount, until: deadline, retry: { goOn(stepsLeft) }) { read in
+                switch read {
+                case .success: goOn(stepsLeft - 1)
+                case .failure(let refusal): reply(.failure(refusal))
+                }
+            }
+        } catch {
+            reply(.failure(error))
+        }
+    }
+
+    private func slice(for request: LocatedRead, byteCountMax: Int) throws(ReadRefusal) -> LogSlice? {
+        let start = request.target.fetchOffset
+        return try request.partition.withLog { log throws(ReadRefusal) in
+            let bound =
+                request.reader.readsCommitted
+                ? log.decidedEnd(from: start, below: request.bound) : request.bound
+            return try log.locate(
+                from: start, byteCountMax: byteCountMax, below: bound,
+                minOneBatch: request.minOneBatch, on: disk)
+        }
+    }
+
+    /// The slice's records if they are in the page cache, otherwise nil.
+    private func cachedRecords(_ slice: LogSlice) throws(ReadRefusal) -> FetchedRecords? {
+        if slice.byteCount > Self.copiedByteCountMax, let descriptor = disk.descriptor(of: slice.file),
+            disk.isCached(slice.file, at: slice.position, count: slice.byteCount)
+        {
+            if let lease = try? DescriptorLease(duplicating: descriptor) {
+                return .file(FileSlice(lease: lease, position: slice.position, byteCount: slice.byteCount))
+            }
+        }
+        guard slice.byteCount <= Self.coldByteCountMax else { return nil }
+        do {
+            let bytes = try disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)
+            guard let bytes, bytes.count == slice.byteCount else { return nil }
+            return .bytes(bytes)
+        } catch {
+            throw .disk(error)
+        }
+    }
+
+    /// Reads whole batches from the device: at most `coldByteCountMax`, or one batch that is larger.
+    private func readCold(
+        _ slice: LogSlice, for request: LocatedRead, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
+    ) {
+        request.partition.withLog { $0.doubt(slice) }
+        // Start the whole read again, because another broker may lead by then.
+        let retry = { [self] in
+            read(
+                request.partition, request.target, for: request.reader, byteCountMax: request.byteCountMax,
+                minOneBatch: request.minOneBatch, reply: reply)
+        }
+        let deadline = request.reader.deadline
+        readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
+            [self] found in
+            switch found {
+            case .success(let bytes):
+                metrics.readColdByteCount += UInt64(bytes.count)
+                checked(bytes, of: slice, for: request, reply: reply)
+            case .failure(let refusal): fail(request, refusal, reply: reply)
+            }
+        }
+    }
+
+    /// Replies with the bytes from the device if they are intact. Otherwise it repeats the lookup, which now knows of
+    /// the damage.
+    private func checked(
+        _ bytes: SharedBytes, of slice: LogSlice, for request: LocatedRead,
+        reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
+    ) {
+        do throws(ReadRefusal) {
+            if try verify(bytes, of: slice, in: request.partition) {
+                var read = request.read
+                (read.records, read.nextOffset) = (.bytes(bytes), slice.nextOffset)
+                request.partition.fetchedByteCount += UInt64(bytes.count)
+                return reply(.success(read))
+            }
+            guard request.attemptsLeft > 0 else {
+                throw .disk(DiskFault(.read, target: request.partition.folder, errno: 5))
+            }
+        } catch { return reply(.failure(.log(error))) }
+        var next = request
+        next.attemptsLeft -= 1
+        locate(next, reply: reply)
+    }
+
+    /// Whether the bytes of a slice are intact. If not, the damage is recorded and its repair begins.
+    func verify(_ bytes: SharedBytes, of slice: LogSlice, in partition: Partition) throws(ReadRefusal) -> Bool {
+        try partition.withLog { log throws(ReadRefusal) in try log.verify(bytes, of: slice, on: disk) }
+    }
+
+    /// Compares the client's leader epoch with this replica's (KIP-320).
+    package func checkEpoch(_ epoch: LeaderEpoch, of partition: Partition) -> ReadFailure? {
+        guard epoch != .none, epoch != partition.leaderEpoch else { return nil }
+        return epoch < partition.leaderEpoch ? .fencedLeaderEpoch : .unknownLeaderEpoch
+    }
+
+    /// A live in-sync follower in the reader's rack that has `offset`. Nil if there is none or the leader is in that
+    /// rack.
+    private func nearerReplica(of partition: Partition, holding offset: Offset, to reader: RecordReader) -> NodeID? {
+        guard let rack = reader.rack, rack != node.rack, let leader = partition.leader,
+            node.settings[.fetchesFromNearestReplica]
+        else { return nil }
+        return leader.views.first { follower in
+            guard follower.isInSync, follower.logStart <= offset, follower.logEnd >= offset,
+                let broker = image.broker(follower.node)
+            else {
+                return false
+            }
+            return !broker.isFenced && broker.rack == rack
+        }?.node
+    }
+
+    private func divergence(of target: FetchTarget, in partition: Partition) -> EpochEnd? {
+        guard target.lastFetchedEpoch != .none, let end = partition.log.endOffset(of: target.lastFetchedEpoch) else {
+            return nil
+        }
+        let diverges = end.epoch < target.lastFetchedEpoch || end.endOffset < target.fetchOffset
+        return diverges ? end : nil
+    }
+}
+
+extension BrokerShard {
+    /// Reads one piece of a local log for a replay, including records above the high watermark.
+    func readForReplay(
+        _ partition: Partition, from offset: Offset, reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
+    ) {
+        readChecked(partition, from: offset, byteCountMax: Self.coldByteCountMax) { reply($0.map(\.bytes)) }
+    }
+
+    /// Reads whole batches into memory and verifies them, including those above the high watermark. The result is empty
+    /// at the end of the log.
+    ///
+    /// - Parameter byteCountMax: The first batch is returned even if it is larger.
+    func readChecked(
+        _ partition: Partition, from offset: Offset, byteCountMax: Int, attemptsLeft: Int = 8,
+        until deadline: Instant? = nil,
+        reply: @escaping (Result<(bytes: SharedBytes, nextOffset: Offset), ReadRefusal>) -> Void
+    ) {
+        let deadline = deadline ?? busyDiskDeadline
+        let goOn = { [self] (attemptsLeft: Int) in
+            readChecked(
+                partition, from: offset, byteCountMax: byteCountMax, attemptsLeft: attemptsLeft, until: deadline,
+                reply: reply)
+        }
+        warming({ [self] () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in
+                try log.locate(
+                    from: offset, byteCountMax: byteCountMax, below: log.writtenOffset, minOneBatch: true, on: disk)
+            }
+        }) { [self] result in
+            switch result {
+            case .failure(let refusal): reply(.failure(refusal))
+            case .success(nil): reply(.success((.empty, offset)))
+            case .success(let slice?):
+                if !disk.isCached(slice.file, at: slice.position, count: slice.byteCount) {
+                    partition.withLog { $0.doubt(slice) }
+                }
+                let retry = { goOn(attemptsLeft) }
+                readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
+                    [self] read in
+                    do throws(ReadRefusal) {
+                        let bytes = try read.get()
+                        if try verify(bytes, of: slice, in: partition) {
+                            return reply(.success((bytes, slice.nextOffset)))
+                        }
+                        guard attemptsLeft > 0 else {
+                            throw .disk(DiskFault(.read, target: partition.folder, errno: 5))
+                        }
+                    } catch { return reply(.failure(error)) }
+                    goOn(attemptsLeft - 1)
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+package import Governance
+package import Metadata
+internal import Primitives
+internal import StorageEngine
+internal import WireProtocol
+
+/// A tenant's topics hold more than its quota allows.
+package struct StorageExcess: Sendable {
+    let tenant: String
+    let standing: QuotaStanding
+
+    var message: String {
+        "the topics of tenant '\(tenant)' hold \(Int64(standing.used)) bytes, and its quota "
+            + "\(QuotaKey.storageBytes.rawValue) is \(Int64(standing.limit)): delete or trim topics, shorten their "
+            + "retention, or ask a platform administrator to raise the quota"
+    }
+}
+
+extension BrokerShard {
+    private static let quotaRoundMilliseconds: Int64 = 1_000
+
+    /// Takes the tenants' limits from the metadata, and runs rounds while there are any. The controller's shard does
+    /// this for the broker, because it gets new metadata before the other shards.
+    func limitTenants() {
+        guard let duties else { return }
+        let limits = image.tenantQuotas()
+        node.tenants.limit(to: limits, brokerCount: 1 + image.peers(of: node.id).count, at: now)
+        guard !limits.isEmpty, !duties.runsQuotaRounds else { return }
+        duties.runsQuotaRounds = true
+        scheduleQuotaRound(duties)
+    }
+
+    private func scheduleQuotaRound(_ duties: NodeDuties) {
+        schedule(afterMilliseconds: Self.quotaRoundMilliseconds) { [self] in
+            let tenants = Set(node.tenants.limits.keys.filter { $0.key == .storageBytes }.map(\.tenant))
+            askAll({ shard, reply in reply(shard.ledByteCounts(of: tenants)) }) { [self] (counts: [[String: Int64]]) in
+                endQuotaRound(stored: counts.reduce(into: [:]) { $0.merge($1, uniquingKeysWith: +) })
+                duties.runsQuotaRounds = !node.tenants.limits.isEmpty
+                if duties.runsQuotaRounds { scheduleQuotaRound(duties) }
+            }
+        }
+    }
+
+    /// The bytes of the partitions that this shard leads, for each of `tenants` that has any.
+    private func ledByteCounts(of tenants: Set<String>) -> [String: Int64] {
+        guard !tenants.isEmpty else { return [:] }
+        var counts: [String: Int64] = [:]
+        for partition in partitions.values where partition.isLeader {
+            guard let tenant = QuotaEntity.tenant(of: partition.topic), tenants.contains(tenant) else { continue }
+            counts[tenant, default: 0] += partition.log.byteCount
+        }
+        return counts
+    }
+
+    private func endQuotaRound(stored: [String: Int64]) {
+        let peers = image.peers(of: node.id)
+        let report = Admin.QuotaReportRequest(node.tenants.endRound(stored: stored, peers: peers, at: now), of: node.id)
+        for peer in peers {
+            guard let endpoint = image.broker(peer)?.rpc else { continue }
+            // A report that is lost is replaced by the next one.
+            peerCalls?.call(
+                peer, at: endpoint, Admin.quotaReport, report, withinMilliseconds: Self.quotaRoundMilliseconds
+            ) { _ in }
+        }
+        var full: [String: StorageExcess] = [:]
+        for (id, standing) in node.tenants.standings where id.key == .storageBytes && standing.used > standing.limit {
+            full[id.tenant] = StorageExcess(tenant: id.tenant, standing: standing)
+        }
+        askAll({ [full] shard, reply in reply(shard.fullTenants = full) }) { (_: [Void]) in }
+    }
+
+    /// Why clients may not write to `topic` now; nil if they may.
+    func storageExcess(of topic: String) -> StorageExcess? {
+        fullTenants.isEmpty ? nil : QuotaEntity.tenant(of: topic).flatMap { fullTenants[$0] }
+    }
+}
+
+extension TenantTable {
+    /// Like `standings`, with the partitions counted in `image`.
+    package func standings(in image: MetadataImage) -> [TenantQuotaID: QuotaStanding] {
+        var standings = standings
+        for (id, limit) in limits where id.key == .partitionCount {
+            standings[id] = QuotaStanding(limit: limit, used: Double(image.partitionCount(ofTenant: id.tenant)))
+        }
+        return standings
+    }
+}
+
+extension Admin.QuotaReportRequest {
+    fileprivate init(_ report: QuotaExchange.Report, of broker: NodeID) {
+        self.init()
+        brokerID = broker.rawValue
+        uses = report.map { id, use in
+            .with {
+                ($0.tenant, $0.key, $0.amount, $0.isThrottled) = (
+                    id.tenant, id.key.rawValue, use.amount, use.isThrottled
+                )
+            }
+        }
+    }
+
+    /// Without quotas that this version does not know, and amounts that no broker can have measured.
+    package var report: QuotaExchange.Report {
+        var report = QuotaExchange.Report()
+        for use in uses {
+            guard let key = QuotaKey(rawValue: use.key), let amount = use.amount, (0...1e15).contains(amount) else {
+                continue
+            }
+            report[TenantQuotaID(key, of: use.tenant)] = QuotaUse(amount, isThrottled: use.isThrottled)
+        }
+        return report
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+internal import RecordBatch
+package import StorageEngine
+
+/// Why records could not be read from a partition.
+package enum RecordReadFailure: Error, Sendable {
+    /// Another broker leads the partition.
+    case notLeader
+    /// The node is stopping.
+    case draining
+    case log(ReadRefusal)
+    /// The batch at this offset does not decode.
+    case unreadable(at: Offset)
+}
+
+extension BrokerShard {
+    /// The first record at or after `timestamp` that consumers see; nil when there is none.
+    package func offset(
+        in partition: Partition, atOrAfter timestamp: Timestamp,
+        reply: @escaping (Result<Offset?, RecordReadFailure>) -> Void
+    ) {
+        let bound = partition.highWatermark
+        warming({ [self] () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in
+                try log.offset(atOrAfter: timestamp, below: bound, on: disk)
+            }
+        }) { reply($0.map { $0?.offset }.mapError { .log($0) }) }
+    }
+
+    /// Copies the batch that holds `offset`; empty at the high watermark.
+    private func readBatch(
+        of partition: Partition, from offset: Offset, attemptsLeft: Int = 8, until deadline: Instant? = nil,
+        reply: @escaping (Result<SharedBytes, RecordReadFailure>) -> Void
+    ) {
+        guard !isDraining else { return reply(.failure(.draining)) }
+        guard partition.isLeader else { return reply(.failure(.notLeader)) }
+        let (start, bound) = (partition.log.logStartOffset, partition.highWatermark)
+        guard offset >= start, offset <= bound else {
+            return reply(.failure(.log(.offsetOutOfRange(logStart: start, logEnd: bound))))
+        }
+        guard offset < bound else { return reply(.success(.empty)) }
+        let deadline = deadline ?? busyDiskDeadline
+        let goOn = { [self] (attemptsLeft: Int) in
+            readBatch(of: partition, from: offset, attemptsLeft: attemptsLeft, until: deadline, reply: reply)
+        }
+        warming({ [self] () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in
+                try log.locate(from: offset, byteCountMax: 1, below: bound, minOneBatch: true, on: disk)
+            }
+        }) { [self] found in
+            switch found {
+            case .success(nil): reply(.success(.empty))
+            case .success(let slice?):
+                copy(slice, until: deadline, retry: { goOn(attemptsLeft) }) { [self] copied in
+                    do throws(ReadRefusal) {
+                        let bytes = try copied.get()
+                        if try verify(bytes, of: slice, in: partition) { return reply(.success(bytes)) }
+                        guard attemptsLeft > 0 else { return reply(.failure(.unreadable(at: offset))) }
+                    } catch { return reply(.failure(.log(error))) }
+                    goOn(attemptsLeft - 1)
+                }
+            case .failure(let refusal): reply(.failure(.log(refusal)))
+            }
+        }
+    }
+
+    /// The bytes of a slice, from the page cache or as `readDevice` gives them.
+    private func copy(
+        _ slice: LogSlice, until deadline: Instant, retry: @escaping () -> Void,
+        reply: @escaping (Result<SharedBytes, ReadRefusal>) -> Void
+    ) {
+        do throws(DiskFault) {
+            let cached = try disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)
+            if let cached, cached.count == slice.byteCount {
+                metrics.readCachedByteCount += UInt64(cached.count)
+                return reply(.success(cached))
+            }
+        } catch {
+            return reply(.failure(.disk(error)))
+        }
+        readDevice(slice.file, at: slice.position, count: slice.byteCount, until: deadline, retry: retry) {
+            [self] read in
+            if case .success(let bytes) = read { metrics.readColdByteCount += UInt64(bytes.count) }
+            reply(read)
+        }
+    }
+
+    /// The first record at or after `offset` that consumers see, or nil if there is none below the high watermark.
+    ///
+    /// It skips markers, records of aborted transactions and offsets that compaction has removed. It decodes the
+    /// record, because a batch header has only the first and the largest timestamp.
+    package func firstRecord(
+        in partition: Partition, from offset: Offset,
+        reply: @escaping (Result<TimestampedOffset?, RecordReadFailure>) -> Void
+    ) {
+        readBatch(of: partition, from: offset) { [self] result in
+            do {
+                var batches = Batches(try result.get())
+                guard let batch = try batches.next() else { return reply(.success(nil)) }
+                let next = batch.header.nextOffset
+                guard next > offset else { return reply(.failure(.unreadable(at: offset))) }
+                // Yield to the loop, since compaction can leave thousands of markers in a row.
+                let goOn = { [self] in
+                    _ = schedule(afterMilliseconds: 0) { [self] in
+                        firstRecord(in: partition, from: next, reply: reply)
+                    }
+                }
+                guard !batch.header.isControl, let record = try firstRecord(of: batch, from: offset) else {
+                    return goOn()
+                }
+                guard batch.header.isTransactional else { return reply(.success(record)) }
+                ifAborted(batch.header, in: partition, goOn, else: { reply(.success(record)) })
+            } catch let failure as RecordReadFailure {
+                reply(.failure(failure))
+            } catch {
+                reply(.failure(.unreadable(at: offset)))
+            }
+        }
+    }
+
+    private func firstRecord(of batch: Batch, from offset: Offset) throws(RecordsError) -> TimestampedOffset? {
+        var records = try Records(batch, using: codecs.storedDecompressor)
+        while let record = try records.next() {
+            guard record.offset >= offset else { continue }
+            return TimestampedOffset(
+                offset: record.offset, timestamp: record.timestamp, leaderEpoch: batch.header.partitionLeaderEpoch)
+        }
+        return nil
+    }
+
+    /// Calls `passOver` if the batch was aborted. If damage hides the outcome, its records count as visible.
+    private func ifAborted(
+        _ header: BatchHeader, in partition: Partition, _ passOver: @escaping () -> Void,
+        else take: @escaping () -> Void
+    ) {
+        warming({ [self] () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in
+                try log.abortedTransactions(from: header.baseOffset, to: header.nextOffset, on: disk)
+            }
+        }) { found in
+            guard case .success(let aborted) = found, aborted.contains(where: { $0.producerID == header.producerID })
+            else { return take() }
+            passOver()
+        }
+    }
+}

@@ -1,0 +1,266 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ControllerNode
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import Settings
+internal import StorageEngine
+internal import WireProtocol
+
+/// What the repairs of a shard have counted.
+package struct RepairCounters: Sendable {
+    package internal(set) var foundCount: UInt64 = 0
+    package internal(set) var mendedCount: UInt64 = 0
+    package internal(set) var mendedByteCount: UInt64 = 0
+    /// Rounds over all other replicas after which damage was left.
+    package internal(set) var failedCount: UInt64 = 0
+}
+
+/// Repairs the damaged logs of a shard with bytes from other replicas.
+///
+/// A partition is enrolled whenever damage is found, and stays until its log is whole. A round tries each damaged range
+/// in turn. If damage remains, the next round follows after a pause that grows each time.
+/// - SeeAlso: docs/decisions/0016-repair.md
+package final class Repairer {
+    /// Partitions under repair at once: each may hold up the shard for a synchronize.
+    private static let concurrencyMax = 2
+    private static let answerMilliseconds: Int64 = 5_000
+    private static let pauseMillisecondsMin: Int64 = 200
+    private static let pauseMillisecondsMax: Int64 = 30_000
+
+    private final class DamagedPartition {
+        let partition: Partition
+        var told: [LogDamage] = []
+        var repair: RangeRepair?
+        /// Ranges of this round that are still to be looked at.
+        var rest: [LogDamage] = []
+        /// The state of the leader's copy for each range that this round could not mend.
+        var leaderCopies: [RangeRepair.LeaderCopy] = []
+        /// Whether the leader knows of no damage in its own log, and so needs nothing from this one.
+        var isLeaderWhole = false
+        /// The leader epoch in which the round began.
+        var leaderEpoch: LeaderEpoch?
+        var pauseMilliseconds = Repairer.pauseMillisecondsMin
+        var restsUntil: Instant?
+
+        init(_ partition: Partition) { self.partition = partition }
+
+        var isUnderWay: Bool { repair != nil }
+    }
+
+    private unowned let shard: BrokerShard
+    package var reader: (any ReplicaReader)?
+    private var damagedPartitions: [PartitionID: DamagedPartition] = [:]
+    /// When the next turn is due at the latest.
+    private var turnAt: Instant?
+    package private(set) var metrics = RepairCounters()
+
+    init(shard: BrokerShard) { self.shard = shard }
+
+    /// Schedules the repair of a damaged partition. Enrolling it again does not restart the repair.
+    func enroll(_ partition: Partition) {
+        let id = partition.id
+        if damagedPartitions[id]?.partition !== partition { damagedPartitions[id] = DamagedPartition(partition) }
+        guard let damaged = damagedPartitions[id] else { preconditionFailure("\(partition.folder) was not enrolled") }
+        tell(damaged)
+        scheduleTurn(afterMilliseconds: 0)
+    }
+
+    /// Repairs a damaged partition now, skipping the pause between rounds.
+    func hurry(_ partition: Partition) {
+        enroll(partition)
+        damagedPartitions[partition.id]?.restsUntil = nil
+    }
+
+    private func tell(_ damaged: DamagedPartition) {
+        let damages = damaged.partition.log.damages
+        guard damaged.told != damages else { return }
+        for damage in damages
+        where !damaged.told.contains(where: { $0.offsets.upperBound == damage.offsets.upperBound }) {
+            metrics.foundCount += 1
+            damaged.restsUntil = nil
+            shard.logger.error(
+                "\(damaged.partition.folder): offsets \(damage.offsets) are damaged at byte \(damage.position) of segment \(damage.segment)"
+            )
+        }
+        damaged.told = damages
+    }
+
+    // MARK: Rounds
+
+    private func scheduleTurn(afterMilliseconds milliseconds: Int64) {
+        let deadline = shard.now.advanced(byMilliseconds: milliseconds)
+        guard turnAt.map({ deadline < $0 }) ?? true else { return }
+        turnAt = deadline
+        shard.schedule(at: deadline) { [unowned self] in
+            guard turnAt == deadline else { return }
+            turnAt = nil
+            turn()
+        }
+    }
+
+    private func turn() {
+        guard !shard.isDraining else { return }
+        let now = shard.now
+        for (id, damaged) in damagedPartitions.sorted(by: { $0.key < $1.key }) where !damaged.isUnderWay {
+            guard damagedPartitions.values.count(where: \.isUnderWay) < Self.concurrencyMax else { break }
+            guard shard.partitions[id] === damaged.partition else {
+                damagedPartitions[id] = nil
+                continue
+            }
+            guard damaged.restsUntil ?? now <= now else { continue }
+            begin(damaged)
+        }
+        guard let next = damagedPartitions.values.filter({ !$0.isUnderWay }).compactMap(\.restsUntil).min() else {
+            return
+        }
+        scheduleTurn(afterMilliseconds: max(1, (next.nanoseconds - now.nanoseconds) / 1_000_000 + 1))
+    }
+
+    private func begin(_ damaged: DamagedPartition) {
+        damaged.rest = damaged.partition.log.damages
+        (damaged.leaderCopies, damaged.isLeaderWhole) = ([], false)
+        damaged.leaderEpoch = shard.image.partition(damaged.partition.id)?.leaderEpoch
+        nextRange(of: damaged)
+    }
+
+    private func nextRange(of damaged: DamagedPartition) {
+        let log = damaged.partition.log
+        guard let damage = damaged.rest.first else { return endRound(of: damaged) }
+        damaged.rest.removeFirst()
+        guard log.damages.contains(damage) else { return nextRange(of: damaged) }
+        let end = damage.offsets.upperBound
+        let image = shard.image.partition(damaged.partition.id)
+        let leader = image?.leader ?? .none
+        damaged.repair = RangeRepair(
+            damage, witness: end < log.writtenOffset ? .init(end, log.epoch(of: end)) : nil,
+            peers: RangeRepair.peers(
+                of: shard.node.id, replicas: image?.replicas ?? [], inSync: image?.inSyncReplicas ?? [],
+                leader: leader), leader: leader == shard.node.id ? nil : leader)
+        carryOn(damaged)
+    }
+
+    private func endRound(of damaged: DamagedPartition) {
+        damaged.repair = nil
+        let partition = damaged.partition
+        guard !partition.log.damages.isEmpty else {
+            (partition.isDoubtful, partition.unmendableIn) = (false, nil)
+            damagedPartitions[partition.id] = nil
+            shard.logger.notice("\(partition.folder): all damage is mended")
+            partition.wakeWatchers()
+            return scheduleTurn(afterMilliseconds: 0)
+        }
+        metrics.failedCount += 1
+        partition.isDoubtful = damaged.leaderCopies.contains { $0 != .missing }
+        let isUnmendable = damaged.isLeaderWhole && damaged.leaderCopies.contains(.recut)
+        partition.unmendableIn = isUnmendable ? damaged.leaderEpoch : nil
+        damaged.restsUntil = shard.now.advanced(byMilliseconds: damaged.pauseMilliseconds)
+        damaged.pauseMilliseconds = min(2 * damaged.pauseMilliseconds, Self.pauseMillisecondsMax)
+        shard.logger.warning(
+            "\(partition.folder): \(partition.log.damages.count) damaged ranges are left, because no other replica could supply them",
+            limitedBy: "repair")
+        scheduleTurn(afterMilliseconds: 0)
+    }
+
+    // MARK: One range
+
+    private func carryOn(_ damaged: DamagedPartition) {
+        guard let repair = damaged.repair else { return }
+        switch repair.step {
+        case .ask(let peer, let offsets, let byteCountMax): ask(peer, offsets, byteCountMax, for: damaged)
+        case .mend(let bytes): mend(damaged, with: bytes)
+        case .finished(.mended): nextRange(of: damaged)
+        case .finished(.exhausted(let copy)):
+            damaged.leaderCopies.append(copy)
+            // Yield to the loop after each range. With no peer to ask, thousands of ranges would end in one turn.
+            shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
+                guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
+                nextRange(of: damaged)
+            }
+        }
+    }
+
+    private func ask(_ peer: NodeID, _ offsets: Range<Offset>, _ byteCountMax: Int32, for damaged: DamagedPartition) {
+        shard.fetchLog(
+            of: damaged.partition.id, from: peer, offsets, byteCountMax: byteCountMax,
+            withinMilliseconds: Self.answerMilliseconds
+        ) { [weak self, weak damaged] answer in
+            guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
+            guard shard.partitions[damaged.partition.id] === damaged.partition else {
+                damaged.repair = nil
+                return scheduleTurn(afterMilliseconds: 0)
+            }
+            if case .success(let answer) = answer, peer == shard.image.partition(damaged.partition.id)?.leader {
+                // `isWhole` does not yet reflect damage that the leader found during this very read.
+                damaged.isLeaderWhole = answer.response.isWhole && answer.response.outcome != .damaged
+            }
+            damaged.repair?.answered(RangeRepair.Answer(answer))
+            carryOn(damaged)
+        }
+    }
+
+    private func mend(_ damaged: DamagedPartition, with bytes: SharedBytes) {
+        guard let damage = damaged.repair?.damage else { return }
+        do throws(MendRefusal) {
+            let left = try damaged.partition.withLog { log throws(MendRefusal) in
+                try log.mend(damage, with: bytes, on: shard.disk)
+            }
+            metrics.mendedByteCount += UInt64(bytes.count)
+            damaged.told = damaged.partition.log.damages
+            if left == nil {
+                metrics.mendedCount += 1
+                shard.logger.notice("\(damaged.partition.folder): offsets \(damage.offsets) are mended")
+            }
+            damaged.repair?.mended(left: left)
+        } catch {
+            shard.logger.error(
+                "\(damaged.partition.folder): offsets \(damage.offsets) cannot be mended: \(error)", limitedBy: "mend")
+            if case .log(let fault) = error { shard.noteFault(fault) }
+            let isUnfit = if case .doesNotFit = error { true } else { false }
+            damaged.repair?.refused(isUnfit: isUnfit)
+        }
+        // A turn of the loop between pieces: large damage must not hold up the shard.
+        shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
+            if let self, let damaged { carryOn(damaged) }
+        }
+    }
+}
+
+extension RangeRepair.Answer {
+    init(_ answer: Result<ReplicaAnswerBytes, RPCError>) {
+        guard case .success(let answer) = answer else {
+            self = .silent
+            return
+        }
+        switch answer.response.outcome {
+        case .given: self = .given(answer.batches)
+        case .damaged: self = .damaged
+        case .outOfRange: self = .outOfRange
+        case .notHere, .unspecified: self = .silent
+        }
+    }
+}
+
+extension BrokerShard {
+    /// Asks another replica for batches at its registered address. A fenced broker is asked too, as it still has its
+    /// log.
+    func fetchLog(
+        of id: PartitionID, from peer: NodeID, _ offsets: Range<Offset>, byteCountMax: Int32,
+        withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
+    ) {
+        guard let reader = repairer.reader, let rpc = image.broker(peer)?.rpc else {
+            schedule(afterMilliseconds: 0) {
+                done(.failure(RPCError(.unavailable, "broker \(peer) has no RPC address")))
+            }
+            return
+        }
+        let request = Replicas.FetchLogRequest.with {
+            ($0.topicID, $0.partitionIndex) = (id.topic, id.index)
+            ($0.startOffset, $0.endOffset) = (offsets.lowerBound, offsets.upperBound)
+            $0.byteCountMax = byteCountMax
+        }
+        reader.fetchLog(
+            of: peer, host: rpc.host, port: Int(rpc.port), request, withinMilliseconds: milliseconds, done: done)
+    }
+}

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterControl
+internal import ControllerNode
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import Replication
+internal import StorageEngine
+internal import WireProtocol
+
+extension Replicator {
+    /// Runs at the end of a round: sends the frames that are due and proposes in-sync set changes to the controller.
+    func endRound() {
+        for broker in brokers.values where !broker.due.isEmpty || !broker.copies.isEmpty { send(to: broker) }
+        for partition in fresh { partition.forgetWritten() }
+        fresh.removeAll(keepingCapacity: true)
+        propose()
+    }
+
+    private func send(to broker: FollowingBroker) {
+        while broker.isWritable {
+            let frame: AppendFrameBuilder
+            if !broker.due.isEmpty {
+                var turn: [Partition] = []
+                swap(&turn, &broker.due)
+                frame = nextFrame(for: broker, of: &turn, .awaited, byteCountMax: Replicas.frameByteCountMax)
+                broker.due = turn + broker.due
+            } else if !broker.copies.isEmpty, broker.copyingByteCount < Self.copyingByteCountMax {
+                var turn: [Partition] = []
+                swap(&turn, &broker.copies)
+                frame = nextFrame(for: broker, of: &turn, .copied, byteCountMax: Self.copyFrameByteCountMax)
+                broker.copies = turn + broker.copies
+            } else {
+                return
+            }
+            guard !frame.isEmpty, let links else { continue }
+            let takesMore = links.send(frame.payload, to: broker.id)
+            if case .open = broker.link { broker.link = .open(isWritable: takesMore) }
+        }
+    }
+
+    /// Builds a frame from as many partitions of `turn` as fit. A partition with more to send rejoins the queue at the
+    /// back.
+    private func nextFrame(
+        for broker: FollowingBroker, of turn: inout [Partition], _ urgency: FollowingBroker.Urgency, byteCountMax: Int
+    ) -> AppendFrameBuilder {
+        var frame = AppendFrameBuilder()
+        var servedCount = 0
+        for partition in turn {
+            guard frame.byteCount < byteCountMax, frame.partitionCount < Self.framePartitionCountMax,
+                frame.discardCount < Self.frameDiscardCountMax
+            else { break }
+            servedCount += 1
+            guard broker.urgencies[partition.id] == urgency else { continue }
+            broker.urgencies[partition.id] = nil
+            let room = byteCountMax - frame.byteCount
+            guard broker.followed[partition.id] === partition,
+                add(partition, for: broker, byteCountMax: room, to: &frame)
+            else { continue }
+            becomeDue(partition, at: broker)
+        }
+        turn.removeFirst(servedCount)
+        return frame
+    }
+
+    /// - Returns: whether there is more to send of this partition now.
+    private func add(
+        _ partition: Partition, for broker: FollowingBroker, byteCountMax: Int, to frame: inout AppendFrameBuilder
+    ) -> Bool {
+        let bound = bound(of: partition, for: broker)
+        let room = min(byteCountMax, allowance(of: partition, for: broker, within: bound))
+        guard let plan = partition.nextAppend(to: broker.id, byteCountMax: room) else {
+            if let header = partition.announcement(to: broker.id) { frame.add(header, of: partition.id) }
+            return false
+        }
+        guard plan.byteCountMax > 0 else {
+            frame.add(plan.header, of: partition.id)
+            return partition.leader?.hasNext(for: broker.id) == true
+        }
+        guard let run = batches(of: partition, for: plan, to: broker) else {
+            _ = partition.withLeader { $0.notSent(plan, to: broker.id) }
+            return false
+        }
+        let isSent = partition.withLeader {
+            $0.sent(plan, to: broker.id, through: run.nextOffset, byteCount: run.byteCount)
+        }
+        guard isSent == true else { return false }
+        frame.add(plan.header, of: partition.id, run)
+        if partition.leader?.awaits(broker.id) == false { broker.copying[partition.id] = partition }
+        spend(run.byteCount, for: broker, within: bound)
+        metrics.replicatedByteCount += UInt64(run.byteCount)
+        return partition.leader?.hasNext(for: broker.id) == true
+    }
+
+    /// The batches for a plan, from this round's writes or from the page cache. If they are in neither, this starts a
+    /// read and returns nil, and the partition becomes due again when the read completes.
+    private func batches(
+        of partition: Partition, for plan: AppendPlan, to broker: FollowingBroker
+    ) -> WrittenBatches.Run? {
+        let start = plan.header.previous.offset
+        if let run = partition.written?.run(from: start, byteCountMax: plan.byteCountMax) { return run }
+        // After a failed synchronize the file may hold more than the leader state knows of.
+        let end = min(partition.log.writtenOffset, partition.leader?.logEnd ?? .zero)
+        do throws(ReadRefusal) {
+            let found = try partition.withLog { log throws(ReadRefusal) in
+                try log.locate(
+                    from: start, byteCountMax: plan.byteCountMax, below: end, minOneBatch: true, on: shard.disk)
+            }
+            guard let slice = found else { return nil }
+            let cached: SharedBytes?
+            do throws(DiskFault) {
+                cached = try shard.disk.readIfCached(slice.file, at: slice.position, count: slice.byteCount)
+            } catch { throw .disk(error) }
+            if let cached, cached.count == slice.byteCount {
+                let run = WrittenBatches.Run(cached, nextOffset: slice.nextOffset)
+                if partition.log.isVerified(slice) { return run }
+                if try shard.verify(cached, of: slice, in: partition) { return run }
+                // The next lookup returns a slice that ends before the damage.
+                shard.schedule(afterMilliseconds: 0) { [unowned self, weak broker] in
+                    if let broker { becomeDue(partition, at: broker) }
+                }
+                return nil
+            }
+            partition.withLog { $0.doubt(slice) }
+            throw .cold(slice.file, position: slice.position, byteCount: slice.byteCount)
+        } catch {
+            retry(partition, after: error, to: broker)
+            return nil
+        }
+    }
+
+    private func retry(_ partition: Partition, after refusal: ReadRefusal, to broker: FollowingBroker) {
+        guard case .cold(let file, let position, let byteCount) = refusal else {
+            // The next tick makes the partition due again.
+            return shard.logger.error(
+                "\(partition.folder) cannot be read for broker \(broker.id): \(refusal)", limitedBy: "replication read")
+        }
+        let ticket = shard.nextTicket()
+        shard.awaitDisk(ticket) { [unowned self, weak broker] outcome in
+            // After a fault, wait for the next tick, so that a busy or broken disk is not retried without a pause.
+            if case .read = outcome, let broker { becomeDue(partition, at: broker) }
+        }
+        shard.disk.submitRead(file, at: position, count: byteCount, ticket: ticket)
+    }
+}
+
+// MARK: In-sync sets
+
+extension Replicator {
+    /// Schedules the periodic check for followers that have fallen behind or whose backoff has ended.
+    func tick() {
+        guard !isTicking else { return }
+        isTicking = true
+        shard.schedule(afterMilliseconds: Self.tickMilliseconds) { [unowned self] in
+            look(at: brokers.values.flatMap { broker in broker.followed.values.map { (broker, $0) } }[...])
+        }
+    }
+
+    /// Checks a limited number of partitions per turn of the loop, so that ten thousand do not hold up the shard.
+    private func look(at rest: ArraySlice<(FollowingBroker, Partition)>) {
+        let now = shard.now
+        for (broker, partition) in rest.prefix(Self.lookCountMax)
+        where brokers[broker.id]?.followed[partition.id] === partition {
+            _ = partition.withLeader { $0.timePassed(at: now) }
+            if partition.leader?.hasNext(for: broker.id) == true { becomeDue(partition, at: broker) }
+            consider(partition)
+        }
+        let left = rest.dropFirst(Self.lookCountMax)
+        guard left.isEmpty else {
+            shard.schedule(afterMilliseconds: 0) { [unowned self] in look(at: left) }
+            return
+        }
+        isTicking = false
+        if brokers.values.contains(where: { !$0.followed.isEmpty }) { tick() }
+    }
+
+    /// The most proposals in one command, which has to fit into a message.
+    private static let proposalCountMax = 1_000
+
+    /// Sends the pending in-sync set proposals in as few commands as possible.
+    private func propose() {
+        guard !proposing.isEmpty, shard.isRegistered else { return }
+        let now = shard.now
+        var asked: [(Partition, Replication.InSyncProposal)] = []
+        for (_, partition) in proposing.sorted(by: { $0.key < $1.key }) {
+            let proposal = partition.withLeader { $0.nextProposal(at: now) }
+            guard let proposal = proposal ?? nil else { continue }
+            asked.append((partition, proposal))
+            // From now on the high watermark also waits for the proposed replicas.
+            becomeDue(partition)
+        }
+        proposing.removeAll(keepingCapacity: true)
+        for start in stride(from: 0, to: asked.count, by: Self.proposalCountMax) {
+            propose(asked[start...].prefix(Self.proposalCountMax))
+        }
+    }
+
+    private func propose(_ asked: ArraySlice<(Partition, Replication.InSyncProposal)>) {
+        let command = AlterPartitions(
+            broker: shard.node.id, epoch: shard.brokerEpoch,
+            proposals: asked.map { ClusterControl.InSyncProposal($0.1, of: $0.0.id) })
+        shard.command(command) { [unowned self] result in
+            let outcomes = InSyncOutcome.outcomes(of: result, count: asked.count)
+            for ((partition, proposal), outcome) in zip(asked, outcomes) {
+                report(proposal, outcome, of: partition)
+            }
+        }
+    }
+
+    private func report(
+        _ proposal: Replication.InSyncProposal, _ outcome: InSyncOutcome, of partition: Partition
+    ) {
+        let now = shard.now
+        let before = partition.leader?.assignment.inSync.count
+        _ = partition.withLeader { $0.proposalAnswered(proposal, outcome, at: now) }
+        if case .committed(_, let inSync) = outcome {
+            if let before { metrics.inSyncChanged(from: before, to: inSync.count) }
+            shard.logger.notice(
+                "\(partition.folder): the in-sync replicas are now \(inSync.map(\.description).joined(separator: ", "))",
+                limitedBy: "in-sync sets")
+        }
+    }
+}
+
+extension ClusterControl.InSyncProposal {
+    fileprivate init(_ proposal: Replication.InSyncProposal, of partition: PartitionID) {
+        self.init(
+            partition: partition, leaderEpoch: proposal.leaderEpoch, partitionEpoch: proposal.partitionEpoch,
+            inSyncReplicas: proposal.members.map {
+                Member($0.node, epoch: $0.brokerEpoch < 0 ? nil : BrokerEpoch($0.brokerEpoch))
+            })
+    }
+}
+
+extension InSyncOutcome {
+    /// What the controller's answer means for each proposal, in order.
+    fileprivate static func outcomes(
+        of result: Result<AlterPartitions.Outcome, SubmitRefusal>, count: Int
+    ) -> [InSyncOutcome] {
+        switch result {
+        case .success(.success(let answers)): answers.map(InSyncOutcome.init)
+        case .success(.failure): Array(repeating: .stale, count: count)
+        case .failure: Array(repeating: .unknown, count: count)
+        }
+    }
+
+    private init(_ answer: Result<ClusterControl.PartitionState, InSyncRefusal>) {
+        self =
+            switch answer {
+            case .success(let state): .committed(state.partitionEpoch, inSync: state.inSyncReplicas)
+            case .failure(.ineligible(let node)): .ineligible(node)
+            case .failure(.notController): .unknown
+            case .failure: .stale
+            }
+    }
+}

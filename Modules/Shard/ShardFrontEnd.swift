@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What a shard tells the front end that serves its clients. The shard calls it on its own loop.
+package protocol ShardFrontEnd: AnyObject {
+    /// An append that the front end asked for under `place` has ended.
+    func appended(at place: Int, _ result: Result<ProducedBatch, ProduceFailure>)
+    /// The shard has a new metadata image.
+    func metadataChanged(_ changes: ClientRuleChanges)
+    /// Drops all pending callbacks after the loop has ended.
+    func abandon()
+}
+
+/// Which of the rules for clients differ in a new metadata image.
+package struct ClientRuleChanges: Sendable {
+    static let all = ClientRuleChanges(hasQuotas: true, hasSecurity: true, hasMetricsSubscriptions: true)
+
+    package let hasQuotas: Bool
+    /// Access rules, roles or credentials.
+    package let hasSecurity: Bool
+    package let hasMetricsSubscriptions: Bool
+}
