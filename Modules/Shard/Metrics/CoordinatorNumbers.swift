@@ -34,7 +34,7 @@ package struct TransactionNumbers: Sendable {
     package init(_ coordinatorDriver: TransactionCoordinatorDriver, at wall: Timestamp) {
         countByState = coordinatorDriver.coordinator.countByState
         counts = coordinatorDriver.coordinator.counts
-        markerBacklog = coordinatorDriver.deliveryCount
+        markerBacklog = coordinatorDriver.errands.count
         oldestMilliseconds =
             coordinatorDriver.coordinator.oldestOpen.map { max(0, wall.rawValue - $0.startedAt.rawValue) } ?? 0
     }

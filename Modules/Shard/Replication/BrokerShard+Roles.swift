@@ -113,11 +113,13 @@ extension BrokerShard {
     private func coordinate(_ partition: Partition) {
         switch InternalTopic(rawValue: partition.topic) {
         case .consumerOffsets:
-            let coordinatorDriver = GroupCoordinatorDriver(partition: partition, shard: self)
+            let coordinator = GroupCoordinator(limits: limits.groups, entropy: entropy.split())
+            let coordinatorDriver = CoordinatorDriver(coordinator, of: partition, on: self)
             groups[partition.id.index] = coordinatorDriver
             coordinatorDriver.load()
         case .transactionState:
-            let coordinatorDriver = TransactionCoordinatorDriver(partition: partition, shard: self)
+            let coordinator = TransactionCoordinator(limits: limits.transactions)
+            let coordinatorDriver = CoordinatorDriver(coordinator, of: partition, on: self)
             transactions[partition.id.index] = coordinatorDriver
             coordinatorDriver.load()
         case .lossManifest:
