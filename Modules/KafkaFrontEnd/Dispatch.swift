@@ -92,6 +92,7 @@ extension BrokerShard {
         case .consumerGroupHeartbeat: try pass(&reader, context, to: consumerGroupHeartbeat)
         case .getTelemetrySubscriptions: try pass(&reader, context, to: getTelemetrySubscriptions)
         case .pushTelemetry: try pass(&reader, context, to: pushTelemetry)
+        // No record passes through the other APIs, so they are in a module that is built without optimisation.
         default: try kafka.administration(self, context, &reader)
         }
     }

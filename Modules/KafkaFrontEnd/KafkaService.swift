@@ -9,7 +9,7 @@ internal import Settings
 package import Shard
 package import Transport
 
-/// The state of the Kafka front end on one shard. The handlers of requests extend `BrokerShard`, and reach it as `kafka`.
+/// The state of the Kafka front end on one shard. Handlers extend `BrokerShard`, and reach this as `kafka`.
 package final class KafkaService: ShardFrontEnd {
     /// Decodes and handles a request of an administrative API.
     package typealias Administration = (BrokerShard, RequestContext, inout ByteReader) throws(DecodeError) -> Void

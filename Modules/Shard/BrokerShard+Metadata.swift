@@ -4,7 +4,6 @@ package import ClusterControl
 internal import ClusterSecurity
 package import ControllerNode
 internal import Groups
-internal import KafkaProtocol
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives

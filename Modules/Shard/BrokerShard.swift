@@ -1,18 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterSecurity
-internal import ControllerNode
 internal import DequeModule
-internal import KafkaProtocol
 package import Metadata
 package import NodeRuntime
 package import Primitives
-internal import RecordBatch
 internal import Settings
 package import StorageEngine
-internal import Transport
 
-/// One shard of a broker: the partitions, groups, connections and disk that one thread owns.
+/// One shard of a broker: the partitions, coordinators and disk that one thread owns. It knows no clients: its
+/// `frontEnd` serves them.
 ///
 /// Everything here runs on the shard's loop, in rounds (docs/decisions/0001-shards-and-asking.md). Other shards are
 /// reached by `ask` and `tell` only.

@@ -10,8 +10,8 @@ internal import WireProtocol
 
 /// The shards of one broker with their loops.
 package final class ShardSet: @unchecked Sendable {
-    // Proof of @unchecked: `shards` is filled once, by `addShard`, before the loops get any work for it; each shard is then
-    // handed out on its own loop only, which the subscript checks.
+    // Proof of @unchecked: `shards` is filled once, by `addShard`, before the loops get any work for it; each shard is
+    // then handed out on its own loop only, which the subscript checks.
     package let loops: [ShardLoop]
     private var shards: [BrokerShard] = []
 

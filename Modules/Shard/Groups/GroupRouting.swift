@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Groups
-internal import KafkaProtocol
 internal import Metadata
 package import Primitives
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 package import Transactions
