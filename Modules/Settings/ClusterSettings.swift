@@ -90,13 +90,10 @@ private let balanceSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.balance.moves.max", .int, default: "10", .between(1, 10_000), .count, scope: .clusterWide,
         effect: .onControllers, meaning: "Maximum number of partitions that balancing and draining move at once."),
-    // The default is the same as that of Redpanda's raft_learner_recovery_rate.
     SettingDefinition(
         "myelin.move.rate.max", .long, default: "104857600", .atLeast(1), .bytes, scope: .clusterWide,
-        meaning:
-            "Maximum bytes per second that a broker copies for replica moves, as long as client latency stays normal."),
+        meaning: "Caps the rate of replica moves: a broker copies at the lower of this and myelin.move.rate.min."),
     SettingDefinition(
-        "myelin.move.rate.min", .long, default: "1048576", .atLeast(1), .bytes, scope: .clusterWide,
-        meaning: "Bytes per second that a broker copies for replica moves even if client latency rises, so that moves "
-            + "finish."),
+        "myelin.move.rate.min", .long, default: "16777216", .atLeast(1), .bytes, scope: .clusterWide,
+        meaning: "Bytes per second that a broker copies for replica moves, unless myelin.move.rate.max is lower."),
 ]

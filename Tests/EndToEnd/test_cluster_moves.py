@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Moves give way to clients, and end all the same."""
+"""Moves copy at a constant rate, and always end."""
 
 import threading
 import time
@@ -57,42 +57,40 @@ def rate(cluster, broker):
     return total(metrics(cluster, broker), "myelin_move_rate_bytes")
 
 
+def received(cluster, broker):
+    return metrics(cluster, broker)['myelin_move_copied_bytes_total{direction="received"}']
+
+
 def slowdowns(cluster, broker):
     return total(metrics(cluster, broker), "myelin_move_slowdowns_total")
 
 
-def test_a_move_gives_way_to_clients_that_wait_and_ends(own_cluster, topic):
-    least = 256 << 10
-    cluster = own_cluster(settings=STILL | {"myelin.move.rate.min": least, "myelin.move.rate.max": MIB})
+def test_a_move_keeps_its_rate_until_the_settings_change(own_cluster, topic):
+    slow = 256 << 10
+    cluster = own_cluster(settings=STILL | {"myelin.move.rate.min": slow, "myelin.move.rate.max": MIB})
     place(cluster, topic, [1])
     fill(cluster, topic, 0, 64)
     place(cluster, f"{topic}-clients", [1, 2, 3])
     with producing(cluster, f"{topic}-clients", 100, 0.01, **{"linger.ms": 0}):
+        began = time.monotonic()
         begin_move(cluster, topic, 2)
-        cluster.until("it copies faster than it must", lambda: rate(cluster, 1) > least, 60)
-        before = slowdowns(cluster, 1)
-
-        def slowed():
-            if rate(cluster, 1) == least:
-                return slowdowns(cluster, 1) > before
-            # Every record waits for the third broker as well.
-            cluster.pause("broker", 3)
-            time.sleep(1.5)
-            cluster.resume("broker", 3)
-            return slowdowns(cluster, 1) > before
-        cluster.until("clients that wait slow it down", slowed, 60)
+        cluster.until("it copies", lambda: received(cluster, 2) >= 3 * MIB, 60)
+        # What is in flight and one batch may be ahead of the rate. A slow machine only loosens this bound.
+        assert received(cluster, 2) <= slow * (time.monotonic() - began) + 2 * MIB
+        assert (rate(cluster, 1), slowdowns(cluster, 1)) == (slow, 0)
         assert [one["partition"] for one in moves(cluster)] == [0]
         cluster.myelin("config", "alter", "--broker", "all", "--set", f"myelin.move.rate.min={64 * MIB}",
                        "--set", f"myelin.move.rate.max={64 * MIB}")
         cluster.until("it ends", lambda: not moves(cluster), 60)
-        copied = metrics(cluster, 2)['myelin_move_copied_bytes_total{direction="received"}']
+        copied = received(cluster, 2)
     assert copied >= 64 * MIB * 0.95
     assert cluster.partitions(topic)[0].replicas == [2]
 
 
 def test_a_move_ends_though_more_is_written_than_the_least_rate(own_cluster, topic):
     least = 256 << 10
-    cluster = own_cluster(settings=STILL | {"myelin.move.rate.min": least, "myelin.move.rate.max": least})
+    # The maximum caps the default of the minimum.
+    cluster = own_cluster(settings=STILL | {"myelin.move.rate.max": least})
     place(cluster, topic, [1])
     fill(cluster, topic, 0, 4)
     with producing(cluster, topic, 10_000, 0.01, **{"linger.ms": 0}):
