@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
+internal import HTTPRouting
 internal import SchemaRegistry
 internal import Synchronization
 public import Transport

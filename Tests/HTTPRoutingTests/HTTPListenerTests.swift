@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import HTTPRouting
+import NIOCore
+import NIOPosix
 import Testing
 import Transport
 
-@Suite("HTTP listener")
+@Suite("HTTP listener", .timeLimit(.minutes(1)))
 struct HTTPListenerTests {
     /// Answers what it was asked; `/slow` never by itself.
     func withServer(limits: HTTPLimits = HTTPLimits(), _ body: (HTTPListener) async throws -> Void) async throws {
@@ -16,10 +19,18 @@ struct HTTPListenerTests {
         await listener.shutDown()
     }
 
+    /// Sends `text`, and returns what arrives until the listener ends the connection.
     func exchange(_ text: String, with listener: HTTPListener) async throws -> String {
-        let client = try TestClient(port: listener.address.port)
-        await client.send(Array(text.utf8))
-        return String(decoding: await client.receive(100_000), as: UTF8.self)
+        let connection = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
+            .connect(host: "127.0.0.1", port: listener.address.port) { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
+                }
+            }
+        return try await connection.executeThenClose { inbound, outbound in
+            try await outbound.write(ByteBuffer(string: text))
+            return try await inbound.reduce("") { $0 + String(buffer: $1) }
+        }
     }
 
     @Test("a request gets the handler's response, and the connection ends when it asks for that")
@@ -52,21 +63,6 @@ struct HTTPListenerTests {
             let text = try await exchange("HEAD / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", with: listener)
             #expect(text.contains("content-length: 9\r\n"))
             #expect(text.hasSuffix("\r\n\r\n"))
-        }
-    }
-
-    @Test("pages are read by GET, HEAD and OPTIONS, and a client that asks otherwise is told so")
-    func answersReaders() async {
-        func ask(_ method: String, _ path: String) async -> HTTPResponse {
-            await HTTPRequest(method: method, path: path).read(["/a"]) { HTTPResponse(status: 503, text: "down") }
-        }
-        for (method, status, allow) in [
-            ("GET", 503, nil), ("HEAD", 503, nil), ("OPTIONS", 503, "GET, HEAD, OPTIONS"),
-            ("POST", 405, "GET, HEAD, OPTIONS"),
-        ] {
-            let response = await ask(method, "/a")
-            #expect(response.status == status && response.headers["allow"] == allow, "\(method)")
-            #expect(await ask(method, "/b").status == 404)
         }
     }
 

@@ -2,6 +2,7 @@
 
 internal import NIOCore
 internal import NIOHTTP1
+internal import Transport
 
 /// Collects one request at a time, has it answered, and keeps the deadlines of a connection.
 ///
@@ -11,7 +12,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     typealias OutboundOut = HTTPServerResponsePart
 
     private let limits: HTTPLimits
-    private let tls: TLSHandler?
+    private let peer: ChannelListener.Peer
     private let refuse: @Sendable (_ status: Int, _ reason: String) -> HTTPResponse
     private let respond: @Sendable (HTTPRequest) async -> HTTPResponse
     private var head: HTTPRequestHead?
@@ -20,12 +21,12 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private var answering: Task<Void, Never>?
 
     init(
-        limits: HTTPLimits, tls: TLSHandler?,
+        limits: HTTPLimits, peer: ChannelListener.Peer,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) {
         self.limits = limits
-        self.tls = tls
+        self.peer = peer
         self.refuse = refuse
         self.respond = respond
     }
@@ -73,7 +74,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         let request = HTTPRequest(
             method: head.method.rawValue, path: String(uri.first ?? ""), query: uri.count > 1 ? String(uri[1]) : "",
             headers: Dictionary(head.headers.map { ($0.name.lowercased(), $0.value) }) { "\($0), \($1)" },
-            body: body, host: NetworkAddress(context.remoteAddress)?.host ?? "", certificate: tls?.certificate)
+            body: body, host: peer.host, certificate: peer.certificate)
         body = []
         let respond = respond
         let eventLoop = context.eventLoop

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import NIOCore
+internal import NIOHTTP1
+public import Transport
+
+/// Bounds of an `HTTPListener`.
+public struct HTTPLimits: Hashable, Sendable {
+    /// A larger body gets 413, larger headers (NIO's bound, 80 KiB) 400.
+    public var bodyByteCountMax = 64 << 10
+    public var connectionCountMax = 128
+    /// Time for a request to arrive whole, and for a connection to be kept open between requests.
+    public var requestMilliseconds: Int64 = 10_000
+    /// The handler's time limit, after which the client gets 503.
+    public var handlerMilliseconds: Int64 = 30_000
+    public init() {}
+}
+
+/// The HTTP/1.1 server of the admin port, the schema registry and the portal.
+///
+/// It runs on a thread of its own, so that no request takes time from a shard.
+public struct HTTPListener: Sendable {
+    private let listener: ChannelListener
+
+    /// Where it listens; the real port when 0 was asked for.
+    public var address: NetworkAddress { listener.address }
+
+    /// Listens on `host` (empty: every address of the machine) and `port` (0: any free one).
+    ///
+    /// - Parameters:
+    ///   - tls: The listener's TLS context; nil for plaintext.
+    ///   - refuse: Makes the response for a request that exceeds a size or time limit.
+    ///   - respond: May be called for several requests at once. Cancelled when it times out or the client disconnects.
+    public static func bind(
+        host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
+        refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse = { status, reason in
+            HTTPResponse(status: status, text: "\(reason)\n")
+        },
+        respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
+    ) async throws(ListenerFault) -> HTTPListener {
+        let listener = try await ChannelListener(
+            at: NetworkAddress(host: host, port: port), connectionCountMax: limits.connectionCountMax, tls: tls
+        ) { pipeline, peer in
+            try pipeline.configureHTTPServerPipeline(withErrorHandling: true)
+            try pipeline.addHandler(HTTPChannelHandler(limits: limits, peer: peer, refuse: refuse, respond: respond))
+        }
+        return HTTPListener(listener: listener)
+    }
+
+    /// Stops listening, cuts open connections and ends the thread.
+    public func shutDown() async { await listener.shutDown() }
+}
