@@ -2,6 +2,7 @@
 
 internal import AdminClient
 public import ClusterSecurity
+internal import HTTPRouting
 internal import MyelinClient
 internal import Primitives
 public import SchemaRegistry
@@ -72,14 +73,7 @@ public final class RegistryService: Sendable {
             context = ContextName(path[1])
             path.removeFirst(2)
         }
-        let matches = Route.all.compactMap { route in route.parameters(in: path).map { (route: route, parameters: $0) }
-        }
-        let method = request.method == "HEAD" ? "GET" : request.method
-        guard let (route, parameters) = matches.first(where: { $0.route.method == method }) else {
-            throw matches.isEmpty
-                ? RegistryRefusal(code: 404, "HTTP 404 Not Found")
-                : RegistryRefusal(code: 405, "HTTP 405 Method Not Allowed")
-        }
+        let (route, parameters) = try await Self.route(request.method == "HEAD" ? "GET" : request.method, path)
         try MediaType.check(request)
         let query = try request.query.split(separator: "&").map { pair in
             let parts = pair.replacing("+", with: " ").split(
@@ -92,9 +86,22 @@ public final class RegistryService: Sendable {
         do {
             return try await route.answer(call)
         } catch let refusal as RegistryRefusal where refusal.status == 403 {
-            let resources = parameters["{subject}"] == nil ? [] : ["subject:\(call.namedSubject)"]
+            let resources = parameters["subject"] == nil ? [] : ["subject:\(call.namedSubject)"]
             await host.audit(route.action, by: client, on: resources, .denied, detail: "")
             throw refusal
+        }
+    }
+
+    private static func route(
+        _ method: String, _ path: [String]
+    ) async throws(RegistryRefusal) -> (route: Route, parameters: [Substring: String]) {
+        do throws(RouteMiss) {
+            return try await Route.table.match(method, path)
+        } catch {
+            switch error {
+            case .unknownPath: throw RegistryRefusal(code: 404, "HTTP 404 Not Found")
+            case .wrongMethod: throw RegistryRefusal(code: 405, "HTTP 405 Method Not Allowed")
+            }
         }
     }
 

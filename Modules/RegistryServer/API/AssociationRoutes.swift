@@ -11,10 +11,11 @@ extension Route {
         Route("GET /associations/subjects/{subject}", "ListAssociations") { call in
             try await call.list { $0.associations(of: call.namedSubject) }
         },
-        Route("GET /associations/resources/{namespace}/{topic}", "ListAssociations") { call in
+        // Here `resource` is the namespace of the topic.
+        Route("GET /associations/resources/{resource}/{topic}", "ListAssociations") { call in
             try await call.list { image in
-                image.associations(ofTopic: call.parameters["{topic}"] ?? "").filter {
-                    ["-", $0.namespace].contains(call.parameters["{namespace}"])
+                image.associations(ofTopic: call.parameters["topic"] ?? "").filter {
+                    ["-", $0.namespace].contains(call.parameters["resource"])
                 }
             }
         },
@@ -42,7 +43,7 @@ extension Route {
         do throws(ParseError) {
             requests = try JSONFields(body).list("associations") { link throws(ParseError) in
                 var association = try Association(resource: body, link: link, in: context)
-                association.resourceID = call.parameters["{resource}"] ?? association.resourceID
+                association.resourceID = call.parameters["resource"] ?? association.resourceID
                 let fields = try JSONFields(link)
                 var schema = try fields["schema"].map { json throws(ParseError) in
                     try Registration(json, under: association.subject)
@@ -80,7 +81,7 @@ extension RegistryCall {
     }
 
     fileprivate func associationsOfResource(in image: RegistryImage) -> [Association] {
-        image.associations.filter { $0.resourceID == parameters["{resource}"] }
+        image.associations.filter { $0.resourceID == parameters["resource"] }
     }
 
     fileprivate func asks(for association: Association) -> Bool {

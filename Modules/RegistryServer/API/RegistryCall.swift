@@ -42,7 +42,7 @@ struct RegistryCall: Sendable {
     // MARK: The path
 
     /// The subject that the path names; its context where it names none.
-    var namedSubject: SubjectName { SubjectName(parameters["{subject}"] ?? "", in: context) }
+    var namedSubject: SubjectName { SubjectName(parameters["subject"] ?? "", in: context) }
 
     /// The subject that the request is about, after its alias, once the client is known to have a right on it.
     func subject(for operation: AccessOperation, in image: RegistryImage) throws(RegistryRefusal) -> SubjectName {
@@ -57,7 +57,7 @@ struct RegistryCall: Sendable {
     }
 
     func versionNumber() throws(RegistryRefusal) -> Int32 {
-        let text = parameters["{version}"] ?? ""
+        let text = parameters["version"] ?? ""
         let number = text.lowercased() == "latest" ? SchemaVersion.latest : Int32(text)
         guard let number, number > 0 || number == SchemaVersion.latest else { throw .invalidVersion(text) }
         return number

@@ -30,7 +30,7 @@ extension Route {
         },
         Route("GET /schemas/guids/{guid}", "GetSchema") { call in
             let (versions, image) = try await call.versionsWithGUID(mayLag: true)
-            guard let version = versions.first else { throw RegistryRefusal.schemaNotFound(call.parameters["{guid}"]) }
+            guard let version = versions.first else { throw RegistryRefusal.schemaNotFound(call.parameters["guid"]) }
             return .json(try call.json(of: version, in: image))
         },
         Route("GET /schemas/guids/{guid}/ids", "GetSchema") { call in
@@ -93,7 +93,7 @@ extension RegistryCall {
     }
 
     private func versionWithID(in image: RegistryImage) throws(RegistryRefusal) -> SchemaVersion {
-        guard let id = parameters["{id}"].flatMap({ Int32($0) }).map({ SchemaID($0) }) else {
+        guard let id = parameters["id"].flatMap({ Int32($0) }).map({ SchemaID($0) }) else {
             throw RegistryRefusal(code: 404, "HTTP 404 Not Found")
         }
         let hint = hint(in: image)
@@ -110,7 +110,7 @@ extension RegistryCall {
 
     /// Those that the client may read; empty only for a guid that is not in use.
     fileprivate func versionsWithGUID(mayLag: Bool) async throws -> (versions: [SchemaVersion], image: RegistryImage) {
-        let text = parameters["{guid}"] ?? ""
+        let text = parameters["guid"] ?? ""
         guard let guid = SchemaGUID(text) else { throw RegistryRefusal.schemaNotFound(text) }
         let known = service.log.image.flatMap { mayLag && !$0.versions(withGUID: guid).isEmpty ? $0 : nil }
         let image = if let known { known } else { try await self.image() }

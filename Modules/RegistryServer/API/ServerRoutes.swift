@@ -13,7 +13,7 @@ extension Route {
             return try call.page(contexts) { .string($0.rawValue) }
         },
         Route("DELETE /contexts/{context}", "DeleteContext") { call in
-            let context = ContextName(call.parameters["{context}"] ?? "")
+            let context = ContextName(call.parameters["context"] ?? "")
             try call.access.require(.delete, context.scope)
             try await call.change(context.scope) { image throws(RegistryRefusal) in try image.delete(context) }
             return .noContent
