@@ -71,10 +71,7 @@ struct CatalogueTests {
         for expression in expressions {
             let names = expression.matches(of: /myelin_[a-z_]+/).map { String($0.output) }
             #expect(!names.isEmpty)
-            // Those of controllers are in no catalogue; Tests/EndToEnd/test_watching.py asks real ones for them.
-            for name in names where !name.hasPrefix("myelin_controller_") {
-                #expect(known.contains(name), "\(name) in \(expression)")
-            }
+            for name in names { #expect(known.contains(name), "\(name) in \(expression)") }
             let labels = Set(MetricCatalogue.all.filter { expression.contains($0.name) }.flatMap(\.labels))
             for match in expression.matches(of: /by \(([a-z, ]+)\)/) {
                 for label in match.output.1.split(separator: ", ") {
@@ -101,6 +98,6 @@ struct CatalogueTests {
             default: set.add(1, to: metric, "a", "b", "c")
             }
         }
-        return PrometheusText.export([set])
+        return PrometheusText.export([set], of: MetricCatalogue.all)
     }
 }

@@ -103,6 +103,26 @@ struct MetricTests {
         }
     }
 
+    @Test(
+        "money is written with all decimal places of its currency",
+        arguments: [(1_250, 2, "12.50"), (-5, 2, "-0.05"), (1_200, 0, "1200"), (0, 3, "0.000")]
+            as [(Int64, Int, String)])
+    func writesMoney(minorUnits: Int64, decimalPlaceCount: Int, written: String) {
+        var set = MetricSet()
+        set.add(
+            minorUnits: minorUnits, decimalPlaceCount: decimalPlaceCount, to: MetricCatalogue.tenantCost, "a", "", "X")
+        let text = PrometheusText.export([set], of: MetricCatalogue.costs)
+        #expect(text.contains("myelin_tenant_cost{tenant=\"a\",cost_centre=\"\",currency=\"X\"} \(written)\n"))
+    }
+
+    @Test("an export has only the metrics that it is asked for")
+    func exportsChosenMetrics() {
+        var set = MetricSet()
+        set.add(1, to: MetricCatalogue.connections)
+        let samples = PrometheusText.export([set], of: MetricCatalogue.portal).split(separator: "\n")
+        #expect(samples.filter { !$0.hasPrefix("#") } == ["myelin_portal_ready 0", "myelin_portal_waiting 0"])
+    }
+
     @Test("what is not known is left out, what was never counted is 0")
     func leavesOutUnknown() {
         let lines = PrometheusText.export([]).split(separator: "\n")

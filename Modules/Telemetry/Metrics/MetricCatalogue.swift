@@ -334,35 +334,42 @@ public enum MetricCatalogue {
         "myelin_build_info", .greatestGauge, .one, ["version", "commit", "disk"],
         help: "Always 1: what this node was built of, and the disk mechanism it runs on.")
 
-    /// All metrics, in the order of the export and the documentation.
-    public static let all: [Metric] = [
-        requests, requestDuration, receivedBytes, sentBytes, connections, acceptedConnections, rejectedConnections,
-        cutConnections, delayedConnections, certificateTimeLeft, heldRequestBytes, rejectedFrames, logins,
-        waitingAuditRecords,
-        throttledRequests,
-        throttleTime, tenantQuota, tenantQuotaUsed, tenantQuotaShare, tenantThrottleTime,
-        mutedConnections, clientMetric, clientInstances, clientPushes, clientPushBytes, producedRecords, producedBytes,
-        producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
-        fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
-        logDirectoryFreeBytes, logDirectoryStrayBytes,
-        syncDuration, journalWrites, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,
-        recoveryScannedBytes, recoveryCutBytes, damagedRanges, damagesFound, damagesMended, mendedBytes,
-        failedRepairs, scrubbedBytes, scrubPendingBytes, scrubAge, scrubFaults, retentionBytes, retentionSegments,
-        dirtyBytes, cleanerPasses, cleanerReadBytes, cleanerWrittenBytes, cleanerRemovedRecords, cleanerDuration,
-        cleanerMapBytes, uncleanablePartitions,
-        underReplicated, underMinInSync, atMinInSync, offlinePartitions, ledPartitions, reassigningPartitions,
-        inSyncShrinks, inSyncExpands, leaderElections, uncleanElections, replicationSentBytes,
-        replicationReceivedBytes, followerLagRecords, followerLagSeconds, throttledTime, moveCopiedBytes, moveRate,
-        moveSlowdowns,
-        transactionalIDs,
-        transactions, transactionMarkerBacklog, oldestTransaction, groups, groupMembers,
-        rebalances, lagRecords, lagSeconds, uncommittedRecords, lagLeftOut, metadataOffset, shardRounds, shardBacklog,
-        unansweredShards,
-        foldedSeries, suppressedLogLines, residentBytes, processorTime, openDescriptors, descriptorsMax, startTime,
-        commonResidentBytes, commonProcessorTime, commonOpenDescriptors, commonDescriptorsMax, commonStartTime,
-        buildInfo,
-    ]
+    /// All metrics, each once.
+    public static let all = broker + controller + portal + costs
 
-    /// The process metrics, which every node exports.
-    public static let process = all.filter { $0.name.contains("process_") }
+    /// What a broker exports, in the order of the export and the documentation.
+    public static let broker: [Metric] =
+        [
+            requests, requestDuration, receivedBytes, sentBytes, connections, acceptedConnections, rejectedConnections,
+            cutConnections, delayedConnections, certificateTimeLeft, heldRequestBytes, rejectedFrames, logins,
+            waitingAuditRecords,
+            throttledRequests,
+            throttleTime, tenantQuota, tenantQuotaUsed, tenantQuotaShare, tenantThrottleTime,
+            mutedConnections, clientMetric, clientInstances, clientPushes, clientPushBytes, producedRecords,
+            producedBytes,
+            producedBatches, rejectedBatches, invalidRecords, validatingBytes, fetchedBytes,
+            fetchSessions, waitingFetches, topics, partitions, logSize, logStartOffset, logEndOffset, logDirectoryState,
+            logDirectoryFreeBytes, logDirectoryStrayBytes,
+            syncDuration, journalWrites, failedSyncs, appendedBytes, appendedRecords, readBytes, recoveryDuration,
+            recoveryScannedBytes, recoveryCutBytes, damagedRanges, damagesFound, damagesMended, mendedBytes,
+            failedRepairs, scrubbedBytes, scrubPendingBytes, scrubAge, scrubFaults, retentionBytes, retentionSegments,
+            dirtyBytes, cleanerPasses, cleanerReadBytes, cleanerWrittenBytes, cleanerRemovedRecords, cleanerDuration,
+            cleanerMapBytes, uncleanablePartitions,
+            underReplicated, underMinInSync, atMinInSync, offlinePartitions, ledPartitions, reassigningPartitions,
+            inSyncShrinks, inSyncExpands, leaderElections, uncleanElections, replicationSentBytes,
+            replicationReceivedBytes, followerLagRecords, followerLagSeconds, throttledTime, moveCopiedBytes, moveRate,
+            moveSlowdowns,
+            transactionalIDs,
+            transactions, transactionMarkerBacklog, oldestTransaction, groups, groupMembers,
+            rebalances, lagRecords, lagSeconds, uncommittedRecords, lagLeftOut, metadataOffset, shardRounds,
+            shardBacklog,
+            unansweredShards,
+            foldedSeries, suppressedLogLines,
+        ] + process
+
+    /// What every node exports about its process.
+    public static let process = [
+        residentBytes, processorTime, openDescriptors, descriptorsMax, startTime, commonResidentBytes,
+        commonProcessorTime, commonOpenDescriptors, commonDescriptorsMax, commonStartTime, buildInfo,
+    ]
 }

@@ -2,31 +2,52 @@
 
 /// The catalogue as `docs/operations/metrics.md`.
 public enum MetricDocumentation {
-    /// One table row per metric, in the order of the catalogue.
+    /// One table per kind of node, with a row per metric in the order of the catalogue.
     public static var markdown: String {
-        var text = """
-            # Metrics
+        """
+        # Metrics
 
-            `GET /metrics` on the admin port, in the Prometheus text format 0.0.4. Times are in seconds, sizes in bytes.
-            A metric keeps at most the number of series in the table apart; what comes beyond is summed up (ages: the
-            greatest counts) in one series whose labels are all `other`, and `myelin_metric_series_folded` tells that it
-            happened. Histograms share the upper bounds, in seconds:
-            \(boundsText).
+        `GET /metrics` on the admin port, in the Prometheus text format 0.0.4. Times are in seconds, sizes in bytes.
+        A metric keeps at most the number of series in the table apart; what comes beyond is summed up (ages: the
+        greatest counts) in one series whose labels are all `other`, and a broker's `myelin_metric_series_folded` tells that it
+        happened. Histograms share the upper bounds, in seconds:
+        \(boundsText).
 
-            This page is written from the catalogue in `Modules/Telemetry/Metrics/MetricCatalogue.swift`, and a test
-            keeps it so.
+        This page is written from the catalogue in `Modules/Telemetry/Metrics`, and a test keeps it so.
 
-            | metric | type | labels | series at most | what it tells |
-            |---|---|---|---|---|
+        ## Every node
 
-            """
-        for metric in MetricCatalogue.all {
-            let labels = metric.labels.isEmpty ? "" : metric.labels.map { "`\($0)`" }.joined(separator: ", ")
-            let seriesCountMax = metric.labels.isEmpty ? "1" : String(metric.seriesCountMax)
+        \(table(of: MetricCatalogue.process))
+
+        ## Brokers
+
+        \(table(of: MetricCatalogue.broker.filter { !MetricCatalogue.process.contains($0) }))
+
+        ## Controllers
+
+        Only the active controller reports the metrics with labels and `myelin_controller_partitions_offline`, so the sum
+        over all controllers is the cluster's value.
+
+        \(table(of: MetricCatalogue.controller))
+
+        ## Portals
+
+        Tenants' costs and budgets go only to [trusted callers](security.md#metrics).
+
+        \(table(of: MetricCatalogue.portal + MetricCatalogue.costs))
+        \(lag)
+        """
+    }
+
+    private static func table(of metrics: [Metric]) -> String {
+        let rows = metrics.map { metric in
+            let labels = metric.labels.map { "`\($0)`" }.joined(separator: ", ")
+            let seriesCountMax = metric.labels.isEmpty ? 1 : metric.seriesCountMax
             let type = PrometheusText.typeName(metric.kind)
-            text += "| `\(metric.name)` | \(type) | \(labels) | \(seriesCountMax) | \(metric.help) |\n"
+            return "| `\(metric.name)` | \(type) | \(labels) | \(seriesCountMax) | \(metric.help) |"
         }
-        return text + lag
+        let head = ["| metric | type | labels | series at most | what it tells |", "|---|---|---|---|---|"]
+        return (head + rows).joined(separator: "\n")
     }
 
     private static let lag = """

@@ -16,15 +16,15 @@ public struct MetricFamily: Sendable {
     /// Sorted by label values.
     public let series: [Series]
 
-    /// What `set` holds, sorted by name.
+    /// The broker's metrics that `set` holds, sorted by name.
     ///
     /// A metric without labels is included unless its value is unknown. One with labels is included if it has any
     /// series.
     public static func families(of set: MetricSet) -> [MetricFamily] {
         var sum = set
-        sum.complete()
+        sum.complete(MetricCatalogue.broker)
         let seriesByName = Dictionary(grouping: sum.series) { $0.metric.name }
-        return MetricCatalogue.all.sorted { $0.name < $1.name }.compactMap { metric in
+        return MetricCatalogue.broker.sorted { $0.name < $1.name }.compactMap { metric in
             seriesByName[metric.name].map { series in
                 MetricFamily(
                     metric: metric,

@@ -16,6 +16,8 @@ public struct MetricSet: Sendable {
         var value: Int64 = 0
         /// A histogram's count per bucket, not cumulative; empty for other kinds.
         var bucketCounts: [UInt64] = []
+        /// For an amount of money, the decimal places of its currency. `value` then counts minor units.
+        var decimalPlaceCount: Int?
     }
 
     private struct Key: Hashable {
@@ -57,6 +59,13 @@ public struct MetricSet: Sendable {
         combine(amount, with: metric, labelValues)
     }
 
+    /// Adds an amount of money, which the export writes in major units with all decimal places: `12.50`.
+    public mutating func add(minorUnits: Int64, decimalPlaceCount: Int, to metric: Metric, _ labelValues: String...) {
+        let index = index(of: metric, labelValues)
+        series[index].decimalPlaceCount = decimalPlaceCount
+        combine(minorUnits, at: index)
+    }
+
     /// Adds a histogram that is kept elsewhere.
     ///
     /// - Parameter bucketCounts: One for each of `Metric.histogramBounds` and one for what is beyond, not cumulative.
@@ -78,6 +87,7 @@ public struct MetricSet: Sendable {
             for bucket in addend.bucketCounts.indices {
                 series[index].bucketCounts[bucket] += addend.bucketCounts[bucket]
             }
+            series[index].decimalPlaceCount = addend.decimalPlaceCount
             combine(addend.value, at: index)
         }
         for metric in MetricCatalogue.all {
@@ -86,8 +96,8 @@ public struct MetricSet: Sendable {
     }
 
     /// Adds what only an export needs: the counts of folded series, and zeros for metrics that were never updated.
-    mutating func complete() {
-        for metric in MetricCatalogue.all {
+    mutating func complete(_ metrics: [Metric]) {
+        for metric in metrics {
             if let count = foldedCountByName[metric.name] { add(count, to: MetricCatalogue.foldedSeries, metric.name) }
             if metric.labels.isEmpty, !metric.mayBeUnknown { add(0, to: metric) }
         }

@@ -10,7 +10,7 @@ public enum ProcessNumbers {
     /// Nanoseconds since 1970. Computed once, because the clocks drift apart and any change would look like a restart.
     private static let startTime = readStartTime()
 
-    /// Adds the metrics of `MetricCatalogue.process`, omitting any that the system does not report.
+    /// Adds the numbers of `MetricCatalogue.process` that the system reports.
     public static func read(into set: inout MetricSet) {
         if let status = Status() {
             set.add(status.userTicks * nanosecondsPerTick, to: MetricCatalogue.processorTime, "user")

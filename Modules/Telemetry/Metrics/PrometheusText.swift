@@ -6,17 +6,17 @@ public enum PrometheusText {
     /// For the `Content-Type` header.
     public static let contentType = "text/plain; version=0.0.4; charset=utf-8"
 
-    /// The sum of `sets`, in the order of the catalogue, series sorted by their label values.
+    /// The sum of `sets`, in the order of `metrics`, series sorted by their label values.
     ///
-    /// Every metric in the catalogue gets its help and type lines. A metric without labels also gets a value unless
+    /// Each of `metrics` gets its help and type lines. A metric without labels also gets a value unless
     /// that is unknown; one with labels gets a value for each of its series.
-    public static func export(_ sets: [MetricSet]) -> String {
+    public static func export(_ sets: [MetricSet], of metrics: [Metric] = MetricCatalogue.broker) -> String {
         var sum = MetricSet()
         for set in sets { sum.merge(set) }
-        sum.complete()
+        sum.complete(metrics)
         let seriesByName = Dictionary(grouping: sum.series) { $0.metric.name }
         var text = ""
-        for metric in MetricCatalogue.all {
+        for metric in metrics {
             let series = seriesByName[metric.name, default: []]
             text +=
                 "# HELP \(metric.name) \(escapedHelp(metric.help))\n# TYPE \(metric.name) \(typeName(metric.kind))\n"
@@ -28,7 +28,7 @@ public enum PrometheusText {
     }
 
     /// Prometheus' word for a kind.
-    public static func typeName(_ kind: Metric.Kind) -> String {
+    static func typeName(_ kind: Metric.Kind) -> String {
         switch kind {
         case .counter: "counter"
         case .gauge, .greatestGauge: "gauge"
@@ -39,7 +39,8 @@ public enum PrometheusText {
     private static func write(_ series: MetricSet.Series, to text: inout String) {
         let metric = series.metric
         guard metric.kind == .histogram else {
-            text += "\(metric.name)\(labels(of: series)) \(number(series.value, metric.unit))\n"
+            let money = series.decimalPlaceCount.map { decimal(series.value, placeCount: $0) }
+            text += "\(metric.name)\(labels(of: series)) \(money ?? number(series.value, metric.unit))\n"
             return
         }
         var count: UInt64 = 0
@@ -61,20 +62,27 @@ public enum PrometheusText {
 
     /// Formats nanoseconds as seconds and thousandths as units, as exact decimals. Other values are printed unchanged.
     private static func number(_ value: Int64, _ unit: Metric.Unit) -> String {
-        let places: Int
         switch unit {
-        case .one, .bytes: return String(value)
-        case .seconds: places = 9
-        case .thousandths: places = 3
+        case .one, .bytes: String(value)
+        case .seconds: shortened(decimal(value, placeCount: 9))
+        case .thousandths: shortened(decimal(value, placeCount: 3))
         }
-        let divisor: UInt64 = places == 9 ? 1_000_000_000 : 1_000
-        let (whole, rest) = value.magnitude.quotientAndRemainder(dividingBy: divisor)
-        let sign = value < 0 ? "-" : ""
-        guard rest > 0 else { return "\(sign)\(whole)" }
-        var digits = String(rest)
-        digits = String(repeating: "0", count: places - digits.count) + digits
-        while digits.hasSuffix("0") { digits.removeLast() }
-        return "\(sign)\(whole).\(digits)"
+    }
+
+    /// `value` with a decimal point before its last `placeCount` digits.
+    private static func decimal(_ value: Int64, placeCount: Int) -> String {
+        guard placeCount > 0 else { return String(value) }
+        let digits = String(value.magnitude)
+        let padded = String(repeating: "0", count: max(0, placeCount + 1 - digits.count)) + digits
+        return "\(value < 0 ? "-" : "")\(padded.dropLast(placeCount)).\(padded.suffix(placeCount))"
+    }
+
+    /// A number that has a decimal point, without the zeros at its end.
+    private static func shortened(_ number: String) -> String {
+        var number = number
+        while number.hasSuffix("0") { number.removeLast() }
+        if number.hasSuffix(".") { number.removeLast() }
+        return number
     }
 
     private static func escapedHelp(_ text: String) -> String { escape(text, quotes: false) }

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension MetricCatalogue {
+    public static let portalReady = Metric("myelin_portal_ready", .gauge, help: "1 while the portal can read its rows.")
+    public static let portalWaiting = Metric(
+        "myelin_portal_waiting", .gauge, help: "Things that were decided and that their clusters do not have yet.")
+
+    public static let tenantCost = Metric(
+        "myelin_tenant_cost", .gauge, .one, ["tenant", "cost_centre", "currency"], seriesCountMax: 100_000,
+        help: "What a tenant owes for the running month so far, in major units of the currency.")
+    public static let tenantBudget = Metric(
+        "myelin_tenant_budget", .gauge, .one, ["tenant", "cost_centre", "currency"], seriesCountMax: 100_000,
+        help: "A tenant's budget for each month, in major units of the currency.")
+
+    /// What a portal exports beside `process`.
+    public static let portal = [portalReady, portalWaiting]
+    /// What a portal exports only to trusted callers.
+    public static let costs = [tenantCost, tenantBudget]
+}
