@@ -154,8 +154,6 @@ public final class ControllerClient: ControllerPort {
     public var isConnected: Bool { core.isConnected(at: link.now) }
     /// When a controller was last heard from.
     public var lastContact: Instant? { core.lastContact }
-    /// The controller that this client last knew to be active, or nil. Commands find it by themselves.
-    public var activeController: Controller.ControllerEndpoint? { core.leader }
     /// The quorum information that is available without an active controller: the term and the voters.
     public var leaderlessQuorum: Controller.QuorumInfoResponse {
         .with {
