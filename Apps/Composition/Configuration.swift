@@ -17,7 +17,7 @@ package struct Configuration {
     /// - Parameters:
     ///   - flags: Settings by name, as given on the command line.
     ///   - file: Path of a YAML file, if any.
-    package init(flags: [String: String], file: String?) throws {
+    init(flags: [String: String], file: String?) throws {
         layers = SettingLayers()
         layers.flags = flags
         layers.environment = ProcessInfo.processInfo.environment.filter { !Self.toolVariables.contains($0.key) }

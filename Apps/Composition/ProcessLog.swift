@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import BrokerNode
 package import Logging
 package import NodeRuntime
 package import Settings
@@ -23,10 +22,8 @@ package struct ProcessLog: Sendable {
     /// The log that nodes write their events to.
     package var events: EventLog { EventLog(logger) }
 
-    /// The facts about the process that the metrics report.
-    package var facts: ProcessFacts {
-        ProcessFacts(version: Version.number, suppressedLogLineCount: { [sink] in sink.suppressedLineCount })
-    }
+    /// The number of lines left out so far, because a similar line had just been written.
+    package var suppressedLineCount: Int64 { sink.suppressedLineCount }
 }
 
 extension EventLog {

@@ -14,6 +14,14 @@ package struct SettingOptions: ParsableArguments {
 
     package init() {}
 
+    /// The settings of the file, the environment and the command line.
+    ///
+    /// - Parameter shortcuts: The values of flags such as `--data`, by the settings that they stand for. They win over
+    ///   `--set`.
+    package func configuration(with shortcuts: [String: String?]) throws -> Configuration {
+        try Configuration(flags: flags().merging(shortcuts.compactMapValues(\.self)) { $1 }, file: config)
+    }
+
     /// The settings given with `--set`. If one is given twice, the last value wins.
     package func flags() throws -> [String: String] {
         var flags: [String: String] = [:]

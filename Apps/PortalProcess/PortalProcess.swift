@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminPort
 import ClusterSecurity
 package import Composition
 import Logging
@@ -12,7 +13,7 @@ import Transport
 package struct PortalProcess: Server {
     private let server: PortalServer
     /// The admin endpoint; nil if the broker's endpoint serves both.
-    private var endpoint: PortalEndpoint?
+    private var endpoint: AdminEndpoint?
 
     /// Serves until the process is asked to stop.
     package static func run(settings: BrokerSettings, log: ProcessLog) async throws {
@@ -23,11 +24,17 @@ package struct PortalProcess: Server {
         let security = try NodeSecurity(settings, role: .portal, log: log.events)
         let portal = try PortalSettings(
             settings, cluster: cluster, credentials: security.credentials, dataDirectory: folder)
+        let logins = try ClusterLogins(cluster: cluster, credentials: security.credentials, log: log.events)
         let process = ServerProcess(log: log, threadCount: 1, credentials: security.credentials)
         try await process.run { _, _ in
             var running = try await start(portal, log: log)
+            let address = running.server.address
+            if !settings[.adminEncrypted], !address.isLoopback {
+                log.logger.notice("/metrics leaves out the costs of tenants until myelin.admin.tls is set")
+            }
             do {
-                running.endpoint = try await PortalEndpoint.start(for: running.server, settings)
+                running.endpoint = try await AdminEndpoint(
+                    for: ObservedPortal(server: running.server, logins: logins), host: address.host, settings)
             } catch {
                 await running.stop()
                 throw error

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import BrokerProcess
 import Composition
 import Settings
 
@@ -31,9 +32,7 @@ struct Broker: AsyncParsableCommand {
     @OptionGroup var options: SettingOptions
 
     func run() async throws {
-        var flags = try options.flags()
-        if let data { flags["log.dirs"] = data }
-        let settings = try Configuration(flags: flags, file: options.config).settings()
+        let settings = try options.configuration(with: ["log.dirs": data]).settings()
         let folder = try settings.requiredDataDirectory()
         guard settings[.quorumBootstrapServers] != nil else {
             throw UsageError(

@@ -47,9 +47,7 @@ struct Run: AsyncParsableCommand {
     @OptionGroup var options: SettingOptions
 
     func run() async throws {
-        var flags = try options.flags()
-        if let data { flags["log.dirs"] = data }
-        var configuration = try Configuration(flags: flags, file: options.config)
+        var configuration = try options.configuration(with: ["log.dirs": data])
         // The default differs from the brokers' RPC port, so that both can run on one machine.
         configuration.setDefault("myelin.rpc.port", "9191")
         let settings = try configuration.settings()

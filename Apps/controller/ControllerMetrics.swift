@@ -1,61 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Composition
 import ControllerNode
 import Primitives
+import Telemetry
 
-/// A controller's Prometheus metrics, which docs/operations/alerts.md lists.
-struct ControllerMetrics {
-    let status: ControllerStatus
-    let isReady: Bool
-    let diskMechanism: String
-
-    /// In the Prometheus text format 0.0.4.
-    var text: String {
-        let counters = status.counters
-        return [
-            gauge("active", status.isActive ? 1 : 0, "1 while this controller decides for the cluster."),
-            gauge("ready", isReady ? 1 : 0, "1 while it knows the active one and has what that one committed."),
-            gauge(
-                "leader_id", status.leader.map { Int64($0.rawValue) } ?? -1, "Id of the active one; -1: none is known."),
-            gauge("term", status.term.rawValue, "Term of the quorum, which an election raises."),
-            gauge("next_offset", status.nextOffset.rawValue, "Offset that the next metadata record gets."),
-            gauge("voters", Int64(status.voterCount), "Controllers that have a vote, running or not."),
-            cluster("voter_lag_records", "Metadata records that a voter has not made durable.") { cluster in
-                cluster.voters.map { ("{voter=\"\($0.id)\"}", "\($0.lagRecordCount)") }
-            },
-            cluster("voter_silence_seconds", "Time since a voter last answered the active one.") { cluster in
-                cluster.voters.map { ("{voter=\"\($0.id)\"}", "\(Double($0.silentMilliseconds) / 1_000)") }
-            },
-            cluster("brokers", "Registered brokers, by state: active, or fenced and out of service.") { cluster in
-                [
-                    ("{state=\"active\"}", "\(cluster.unfencedBrokerCount)"),
-                    ("{state=\"fenced\"}", "\(cluster.fencedBrokerCount)"),
-                ]
-            },
-            cluster("partitions_offline", "Partitions of the cluster that nobody leads.") { cluster in
-                [("", "\(cluster.offlinePartitionCount)")]
-            },
-            counter("commands", counters.commandCount, "Commands decided."),
-            counter("refused_commands", counters.refusedCommandCount, "Commands refused."),
-            counter("records", counters.recordCount, "Metadata records replayed."),
-            counter("snapshots", counters.snapshotCount, "Snapshots written."),
-            counter("snapshot_faults", counters.snapshotFaultCount, "Snapshots that could not be written."),
-            counter("fenced_brokers", counters.fencedBrokerCount, "Brokers whose sessions ended."),
-            NodeText.processMetrics(diskMechanism: diskMechanism),
-        ].joined()
+extension MetricSet {
+    /// The values of `MetricCatalogue.controller`.
+    init(of status: ControllerStatus, isReady: Bool) {
+        self.init()
+        add(status.isActive ? 1 : 0, to: MetricCatalogue.controllerActive)
+        add(isReady ? 1 : 0, to: MetricCatalogue.controllerReady)
+        add(status.leader.map { Int64($0.rawValue) } ?? -1, to: MetricCatalogue.controllerLeader)
+        add(status.term.rawValue, to: MetricCatalogue.controllerTerm)
+        add(status.nextOffset.rawValue, to: MetricCatalogue.controllerNextOffset)
+        add(Int64(status.voterCount), to: MetricCatalogue.voters)
+        add(status.counters)
+        if let cluster = status.cluster { add(cluster) }
     }
 
-    private func gauge(_ name: String, _ value: Int64, _ help: String) -> String {
-        NodeText.metric("myelin_controller_\(name)", "gauge", help, [("", "\(value)")])
+    private mutating func add(_ counters: MetadataCounters) {
+        add(Int64(counters.commandCount), to: MetricCatalogue.commands)
+        add(Int64(counters.refusedCommandCount), to: MetricCatalogue.refusedCommands)
+        add(Int64(counters.recordCount), to: MetricCatalogue.replayedRecords)
+        add(Int64(counters.snapshotCount), to: MetricCatalogue.snapshots)
+        add(Int64(counters.snapshotFaultCount), to: MetricCatalogue.snapshotFaults)
+        add(Int64(counters.fencedBrokerCount), to: MetricCatalogue.fencedBrokers)
     }
 
-    private func counter(_ name: String, _ value: Int, _ help: String) -> String {
-        NodeText.metric("myelin_controller_\(name)_total", "counter", help, [("", "\(value)")])
-    }
-
-    /// A gauge that only the active controller reports, so that the sum over all controllers is the cluster's value.
-    private func cluster(_ name: String, _ help: String, _ series: (ClusterStatus) -> [NodeText.Series]) -> String {
-        NodeText.metric("myelin_controller_\(name)", "gauge", help, status.cluster.map(series) ?? [])
+    private mutating func add(_ cluster: ClusterStatus) {
+        for voter in cluster.voters {
+            add(voter.lagRecordCount, to: MetricCatalogue.voterLag, "\(voter.id)")
+            add(voter.silentMilliseconds * 1_000_000, to: MetricCatalogue.voterSilence, "\(voter.id)")
+        }
+        add(Int64(cluster.unfencedBrokerCount), to: MetricCatalogue.registeredBrokers, "active")
+        add(Int64(cluster.fencedBrokerCount), to: MetricCatalogue.registeredBrokers, "fenced")
+        add(Int64(cluster.offlinePartitionCount), to: MetricCatalogue.leaderlessPartitions)
     }
 }

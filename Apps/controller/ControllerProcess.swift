@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminPort
 import Composition
 import ControllerNode
 import Logging
@@ -10,7 +11,7 @@ import Transport
 /// A controller with its listeners: what `myelin-controller` runs.
 struct ControllerProcess: Server {
     private let controller: ControllerServer
-    private let endpoint: ControllerEndpoint
+    private let endpoint: AdminEndpoint
 
     /// Returns when every listener answers. `/readyz` reports whether a majority of the voters is up.
     static func start(
@@ -20,7 +21,9 @@ struct ControllerProcess: Server {
         let controller = try await ControllerServer.start(
             settings: settings, dataDirectory: dataDirectory, on: group, security: security, log: log.events)
         do {
-            let endpoint = try await ControllerEndpoint.start(for: controller, settings)
+            let endpoint = try await AdminEndpoint(
+                for: ObservedController(server: controller, policy: settings.accessPolicy),
+                host: controller.address.host, settings)
             log.logger.info(
                 "controller \(settings[.nodeID]) serves",
                 metadata: [

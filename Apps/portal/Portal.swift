@@ -30,9 +30,7 @@ struct PortalCommand: AsyncParsableCommand {
     @OptionGroup var options: SettingOptions
 
     func run() async throws {
-        var flags = try options.flags()
-        if let data { flags["log.dirs"] = data }
-        let settings = try Configuration(flags: flags, file: options.config).settings()
+        let settings = try options.configuration(with: ["log.dirs": data]).settings()
         try await PortalProcess.run(settings: settings, log: ProcessLog(settings))
     }
 }

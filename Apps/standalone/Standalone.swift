@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import BrokerProcess
 import Composition
 import Foundation
 import Logging
@@ -102,16 +103,13 @@ struct Standalone: AsyncParsableCommand {
     }
 
     private func configuration() throws -> Configuration {
-        var flags = try options.flags()
-        if let data { flags["log.dirs"] = data }
-        if let rpcPort { flags["myelin.rpc.port"] = String(rpcPort) }
-        if let adminPort { flags["myelin.admin.port"] = String(adminPort) }
-        if let registryPort { flags["myelin.registry.port"] = String(registryPort) }
-        if let portalPort { flags["myelin.portal.port"] = String(portalPort) }
-        if kafkaPort != nil, flags["listeners"] != nil {
+        if kafkaPort != nil, try options.flags()["listeners"] != nil {
             throw UsageError("--kafka-port and --set listeners are both given: name the port in listeners")
         }
-        var configuration = try Configuration(flags: flags, file: options.config)
+        var configuration = try options.configuration(with: [
+            "log.dirs": data, "myelin.rpc.port": rpcPort?.description, "myelin.admin.port": adminPort?.description,
+            "myelin.registry.port": registryPort?.description, "myelin.portal.port": portalPort?.description,
+        ])
         // Listen on loopback by default, so that other machines can connect only if the user asks for it.
         configuration.setDefault("listeners", "PLAINTEXT://127.0.0.1:\(kafkaPort ?? 9092)")
         return configuration

@@ -47,9 +47,9 @@ private let tlsSettings: [SettingDefinition] = [
             + "present a certificate of this cluster."),
     SettingDefinition(
         "myelin.admin.tls", .boolean, default: "false",
-        meaning: "Serve metrics, health and readiness with TLS. If authorizer.class.name is set, a broker then serves "
-            + "metrics only to clients that may describe the cluster, authenticated by a certificate, or by a "
-            + "password or token over HTTP."),
+        meaning: "Serve metrics, health and readiness with TLS. If the cluster has an authorizer, a node then serves "
+            + "metrics only to clients that may describe the cluster, authenticated by a certificate or a "
+            + "password; brokers also take tokens."),
 ]
 
 private let loginSettings: [SettingDefinition] = [

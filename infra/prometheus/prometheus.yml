@@ -6,7 +6,11 @@ global:
 rule_files:
   - alerts.yml
 scrape_configs:
-  # The names of the jobs are those that the alerts look for.
+  # The names of the jobs are those that the alerts look for. With myelin.admin.tls, each of the three also needs a login
+  # (docs/operations/security.md):
+  #   scheme: https
+  #   tls_config: {ca_file: /etc/prometheus/ca.pem}
+  #   basic_auth: {username: prometheus, password_file: /etc/prometheus/password}
   - job_name: myelin-broker
     static_configs:
       - targets: ["b1.example.org:9644", "b2.example.org:9644", "b3.example.org:9644"]

@@ -6,6 +6,8 @@ myelin.portal.host: "::"
 myelin.portal.address: https://portal.example.org
 # A broker on the same machine has 9644.
 myelin.admin.port: 9646
+# With this, /metrics needs a login, and has the costs of tenants too (docs/operations/security.md).
+# myelin.admin.tls: true
 
 # Who it is to the cluster: 'myelin certs issue portal-1 --node portal --cluster production --host portal.example.org'.
 myelin.rpc.tls: required

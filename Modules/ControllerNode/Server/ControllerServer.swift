@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+public import ClusterSecurity
 internal import Consensus
 internal import Foundation
 public import Metadata
@@ -123,6 +124,11 @@ public final class ControllerServer: Sendable {
     /// Why it is not ready, in one sentence without its full stop.
     public var obstacle: String? {
         get async { await onLoop { $0.controller.obstacle } }
+    }
+
+    /// The cluster's users and access rules as this controller last knew them; nil until it has any metadata.
+    public var security: SecurityImage? {
+        get async { await onLoop { $0.controller.nextOffset == .zero ? nil : $0.controller.image.security } }
     }
 
     /// The controller's state, for logs and health checks.

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminPort
 import BrokerNode
 import ClusterSecurity
+package import Composition
 import Foundation
 import Logging
 import NodeRuntime
@@ -58,12 +60,12 @@ package struct BrokerServer: Server {
             settings: settings, dataDirectory: dataDirectory, on: group, log: log.events)
         do {
             let host = node.kafkaAddress.host
+            let process = ProcessFacts(version: Version.number, suppressedLogLineCount: { log.suppressedLineCount })
             let rpc = try await node.startAdminServer(
-                host: host, port: settings[.rpcPort], on: group, security: security.server, process: log.facts,
+                host: host, port: settings[.rpcPort], on: group, security: security.server, process: process,
                 connectionLimits: rpcLimits(settings, shardCount: group.loops.count),
                 onStopRequest: { kill(getpid(), SIGTERM) })
-            let endpoint = try await AdminEndpoint.start(
-                for: node, host: host, port: settings[.adminPort], process: log.facts)
+            let endpoint = try await AdminEndpoint(for: ObservedBroker(node, process: process), host: host, settings)
             let registry = try await BrokerRegistry(
                 of: node, rpc: rpc.address, settings, credentials: security.credentials, log: log)
             try await node.join(rpc: rpc.address, registrationRefused: failed)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import BrokerNode
-import ControllerNode
+import Composition
 import Logging
 import NodeRuntime
 public import RegistryServer

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ClusterSecurity
+import NodeRuntime
+import Primitives
+import Transport
+import WireProtocol
+
+/// Checks the callers of a portal's admin port by asking the portal's first cluster.
+///
+/// It keeps neither answers nor connections, so a changed password or rule applies to the next scrape.
+struct ClusterLogins: Sendable {
+    /// Well below the ten seconds after which Prometheus gives up a scrape, so that it learns why it was refused.
+    private static let callMilliseconds: Int64 = 3_000
+
+    private let cluster: String
+    private let own: RPCCredentials
+    /// Trusts the brokers and shows no certificate, because a connection that has proved one identity cannot take another.
+    private let visitorTLS: TLSContext?
+    private let log: EventLog
+
+    /// - Parameters:
+    ///   - cluster: RPC addresses of some brokers.
+    ///   - credentials: Those of the portal.
+    init(cluster: String, credentials: RPCCredentials, log: EventLog) throws {
+        self.cluster = cluster
+        self.log = log
+        own = credentials
+        var files = credentials.tls?.settings
+        files?.certificatePath = nil
+        files?.keyPath = nil
+        visitorTLS = try files.map { try TLSContext($0) }
+    }
+
+    /// The rules about the cluster itself; nil if the cluster allows everything.
+    func authorizer() async throws(LoginFault) -> Authorizer? {
+        try await askAsPortal { admin throws(RPCError) in
+            try await admin.authorizer(knowing: .with { $0.resourceType = ResourceKind.cluster.word })
+        }
+    }
+
+    /// Whether a broker lets the user log in with the password. The broker audits the login, and delays a refusal.
+    func verify(_ password: String, of user: String) async throws(LoginFault) -> Bool {
+        let users = try await askAsPortal { admin throws(RPCError) in try await admin.users() }
+        let known = users.first { $0.name == user }?.credentials.last.flatMap { SaslMechanism(rawValue: $0.mechanism) }
+        // An unknown user is tried too, so that the answer takes as long as for a wrong password.
+        let credentials = RPCCredentials(tls: visitorTLS, login: (user, password, known ?? .scramSHA512))
+        return try await ask(as: .client(), credentials) { admin throws(RPCError) in
+            do throws(RPCError) {
+                // This call needs no right, so only the login can be refused.
+                _ = try await admin.configs(of: .topic)
+                return true
+            } catch {
+                guard error.code == .unauthorized else { throw error }
+                return false
+            }
+        }
+    }
+
+    private func askAsPortal<Answer>(
+        _ question: (AdminClient) async throws(RPCError) -> Answer
+    ) async throws(LoginFault) -> Answer {
+        try await ask(as: .node(.none, role: .portal, clusterID: "", wants: .broker), own, question)
+    }
+
+    private func ask<Answer>(
+        as hello: Hello, _ credentials: RPCCredentials, _ question: (AdminClient) async throws(RPCError) -> Answer
+    ) async throws(LoginFault) -> Answer {
+        do throws(RPCError) {
+            // A broker that hangs must not fail every scrape, so each question begins at another one.
+            let admin = try AdminClient(
+                address: cluster.split(separator: ",").shuffled().joined(separator: ","), hello: hello,
+                deadlineMilliseconds: Self.callMilliseconds, credentials: credentials)
+            let answer: Result<Answer, RPCError>
+            do throws(RPCError) { answer = .success(try await question(admin)) } catch { answer = .failure(error) }
+            await admin.close()
+            return try answer.get()
+        } catch {
+            log.warning("a caller of /metrics cannot be checked: \(error.message)", limitedBy: "admin login")
+            throw LoginFault("the portal cannot ask its cluster; its log says why")
+        }
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterSecurity
+import Composition
+import NodeRuntime
+import Portal
+import Telemetry
+
+/// A portal as its admin port sees it.
+struct ObservedPortal: ObservedNode {
+    let server: PortalServer
+    let logins: ClusterLogins
+
+    func ailments() async -> [String] { [] }
+
+    func obstacles() async -> [String] { await server.status().obstacle.map { [$0] } ?? [] }
+
+    func metricsText(isTrusted: Bool) async -> String {
+        let status = await server.status()
+        var set = MetricSet.ofProcess(diskMechanism: "none")
+        set.add(status.obstacle == nil ? 1 : 0, to: MetricCatalogue.portalReady)
+        set.add(Int64(status.waitingCount), to: MetricCatalogue.portalWaiting)
+        let text = PrometheusText.export([set], of: MetricCatalogue.portal + MetricCatalogue.process)
+        return isTrusted ? text + server.costMetrics : text
+    }
+
+    func authorizer() async throws(LoginFault) -> Authorizer? { try await logins.authorizer() }
+
+    /// Takes no tokens, because a broker that accepts a token does not tell which user it names.
+    func user(provedBy login: HTTPLogin, of client: ClientIdentity) async throws(LoginFault) -> Principal? {
+        guard case .password(let password, let user) = login else { return nil }
+        return try await logins.verify(password, of: user) ? .user(user) : nil
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import AdminProtocol
+public import ClusterSecurity
+internal import Primitives
+internal import Settings
+public import WireProtocol
+
+extension AdminClient {
+    /// An authorizer that decides as the cluster's does; nil if the cluster allows everything.
+    ///
+    /// - Parameter filter: Selects the rules that the authorizer knows. An empty field matches everything.
+    public func authorizer(
+        knowing filter: Admin.AccessRule = Admin.AccessRule()
+    ) async throws(RPCError) -> Authorizer? {
+        let answer = try await accessRules(filter)
+        guard answer.isEnforced else { return nil }
+        var image = SecurityImage()
+        for entry in answer.rules.compactMap({ AccessControlEntry($0) }) { image.replay(.entryAdded(entry)) }
+        for user in try await users() {
+            for role in user.roles { image.replay(.roleGranted(role, to: .user(user.name))) }
+        }
+        return Authorizer(try await accessPolicy(), image)
+    }
+
+    private func accessPolicy() async throws(RPCError) -> AccessPolicy {
+        let broker = Admin.ConfigResource.broker(try await clusterInfo().answeringNodeID.rawValue)
+        let (superUsers, isOpen) = ("super.users", "allow.everyone.if.no.acl.found")
+        let isRehearsal = "myelin.authorizer.rehearsal"
+        let entries = try await describeConfigs([broker], names: [superUsers, isOpen, isRehearsal]).flatMap(\.entries)
+        func value(_ name: String) -> String? { entries.first { $0.name == name }?.value }
+        return AccessPolicy(
+            superUsers: SuperUsers.read(value(superUsers))?.principals ?? [],
+            allowsWithoutEntries: value(isOpen) == "true", isRehearsal: value(isRehearsal) == "true")
+    }
+}
+
+extension AccessControlEntry {
+    /// Returns nil if the rule has values that this client does not know, because the node is newer.
+    package init?(_ rule: Admin.AccessRule) {
+        guard let kind = ResourceKind(word: rule.resourceType),
+            let match = ResourcePattern.Match(word: rule.patternType),
+            let principal = Principal(parsing: rule.principal), let operation = AccessOperation(word: rule.operation),
+            let permission = Permission(word: rule.permission)
+        else { return nil }
+        self.init(
+            permission, operation, on: ResourcePattern(kind, rule.resourceName, match), to: principal, from: rule.host)
+    }
+}

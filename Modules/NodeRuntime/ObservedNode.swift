@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import ClusterSecurity
+
+/// What the admin port needs of a broker, a controller or a portal.
+///
+/// Reasons are sentences without their full stop.
+public protocol ObservedNode: Sendable {
+    /// Why the node needs a restart; empty while it is healthy.
+    func ailments() async -> [String]
+
+    /// Why the node cannot do its work; empty while it is ready.
+    func obstacles() async -> [String]
+
+    /// The node's metrics in the Prometheus text format.
+    ///
+    /// - Parameter isTrusted: Whether the caller may also see confidential figures, such as what tenants pay.
+    func metricsText(isTrusted: Bool) async -> String
+
+    /// The cluster's access rules as the node knows them; nil if the cluster allows everything.
+    func authorizer() async throws(LoginFault) -> Authorizer?
+
+    /// The user that `login` proves; nil if it is wrong, or of a kind that this node does not take.
+    ///
+    /// - Parameter client: The caller as it is known before this login.
+    func user(provedBy login: HTTPLogin, of client: ClientIdentity) async throws(LoginFault) -> Principal?
+}
+
+/// Why a node cannot check a caller just now. The caller is refused, and may try again.
+public struct LoginFault: Error, Hashable, CustomStringConvertible {
+    public static let busy = LoginFault("too many logins are in progress")
+
+    /// One sentence without its full stop. It is sent to a caller that has not logged in.
+    public let description: String
+
+    public init(_ description: String) { self.description = description }
+}
