@@ -6,6 +6,7 @@ import Logging
 import NodeRuntime
 public import RegistryServer
 import Settings
+public import Shard
 import Transport
 import WireProtocol
 

@@ -17,7 +17,7 @@ struct ClusterLogins: Sendable {
 
     private let cluster: String
     private let own: RPCCredentials
-    /// Trusts the brokers and shows no certificate, because a connection that has proved one identity cannot take another.
+    /// Trusts the brokers and shows no certificate, because a connection cannot change its identity.
     private let visitorTLS: TLSContext?
     private let log: EventLog
 

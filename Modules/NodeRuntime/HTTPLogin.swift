@@ -43,7 +43,7 @@ public enum HTTPLogin: Sendable {
 }
 
 extension HTTPRequest {
-    /// The client by its `Authorization` header, or else by its certificate, or else anonymous. Nil if its proof is wrong.
+    /// The client by its `Authorization` header, else by its certificate, else anonymous. Nil if its proof is wrong.
     ///
     /// - Parameters:
     ///   - mapping: Maps the names in certificates to principals.

@@ -182,7 +182,8 @@ def warnings():
     """Every line that a node writes at warning or above, with … for what differs."""
     literal = r'"(?:\\.|[^"\\])*"'
     call = re.compile(rf"\b(?:log|logger)\.(?:warning|error|critical)\(\s*({literal}(?:\s*\+\s*{literal})*)")
-    sources = [*ROOT.glob("Modules/*Node/**/*.swift"), *ROOT.glob("Apps/Composition/*.swift")]
+    folders = ("Modules/*Node", "Modules/NodeRuntime", "Modules/Shard", "Modules/*FrontEnd", "Apps/Composition", "Apps/BrokerProcess")
+    sources = [source for folder in folders for source in ROOT.glob(f"{folder}/**/*.swift")]
     for source in sources:
         # Strings within interpolations would end the line too early.
         for match in call.finditer(source.read_text().replace('?? ""', "")):

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminFrontEnd
+import AdminPort
 import BrokerNode
 import Foundation
 import Primitives
+import Settings
 import Telemetry
 import Testing
 import Transport
@@ -14,8 +16,9 @@ struct AdminEndpointTests {
         _ process: ProcessFacts = ProcessFacts(), _ body: (NodeUnderTest, Int) async throws -> Void
     ) async throws {
         try await NodeUnderTest.run { tested in
-            let endpoint = try await AdminEndpoint.start(
-                for: tested.node, host: "127.0.0.1", port: 0, process: process)
+            let endpoint = try await AdminEndpoint(
+                for: ObservedBroker(tested.node, process: process), host: "127.0.0.1",
+                BrokerSettings(SettingLayers(flags: ["myelin.admin.port": "0"])))
             do {
                 try await body(tested, endpoint.address.port)
             } catch {

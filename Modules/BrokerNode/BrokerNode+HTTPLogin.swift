@@ -2,9 +2,9 @@
 
 public import ClusterSecurity
 internal import Cryptography
-internal import FoundationEssentials
 internal import KafkaFrontEnd
 internal import Metadata
+internal import NodeRuntime
 internal import Primitives
 internal import Settings
 internal import Shard
@@ -12,27 +12,23 @@ internal import Synchronization
 public import Transport
 
 extension BrokerNode {
-    /// Authenticates an HTTP request by its password, token or certificate. Returns nil if that is invalid.
+    /// Authenticates an HTTP request by its password, token or certificate. Returns nil if that is invalid, or cannot
+    /// be checked now.
     public func authenticate(_ request: HTTPRequest) async -> ClientIdentity? {
-        var client = ClientIdentity(host: request.host, listener: "HTTP")
-        if request.headers["authorization"] != nil, identity.settings.hasLogins {
-            guard let (message, mechanism) = request.login else { return nil }
-            let (anonymous, home) = (client, BrokerShard.controllerShard)
-            let user = await withCheckedContinuation { (done: CheckedContinuation<Principal?, Never>) in
-                shards.loops[home].execute { [shards, httpLogins] in
-                    shards[home].authenticate(message, by: mechanism, of: anonymous, recent: httpLogins) {
-                        done.resume(returning: $0)
-                    }
-                }
+        var request = request
+        if !identity.settings.hasLogins { request.headers["authorization"] = nil }
+        return try? await request.client(mapping: identity.settings[.principalMapping], verify: user)
+    }
+
+    /// The user that a password or a token proves; nil if it is wrong. The login is counted and audited.
+    func user(provedBy login: HTTPLogin, of client: ClientIdentity) async throws(LoginFault) -> Principal? {
+        let home = BrokerShard.controllerShard
+        let outcome: Result<Principal?, LoginFault> = await withCheckedContinuation { done in
+            shards.loops[home].execute { [shards, httpLogins] in
+                shards[home].authenticate(login, of: client, recent: httpLogins) { done.resume(returning: $0) }
             }
-            guard let user else { return nil }
-            (client.principal, client.proof) = (user, .sasl(mechanism))
-        } else if let certificate = request.certificate {
-            let mapping = identity.settings[.principalMapping]
-            guard let user = mapping.principal(ofCertificate: certificate.name) else { return nil }
-            (client.principal, client.proof) = (user, .certificate)
         }
-        return client
+        return try outcome.get()
     }
 }
 
@@ -46,22 +42,23 @@ extension BrokerSettings {
 
 extension BrokerShard {
     fileprivate func authenticate(
-        _ message: [UInt8], by mechanism: SaslMechanism, of client: ClientIdentity, recent: RecentLogins,
-        then answer: @escaping @Sendable (Principal?) -> Void
+        _ login: HTTPLogin, of client: ClientIdentity, recent: RecentLogins,
+        then answer: @escaping @Sendable (Result<Principal?, LoginFault>) -> Void
     ) {
+        let (message, mechanism) = (login.saslMessage, login.mechanism)
         let (proof, directory) = (HashFunction.sha256.hash(message), image.security)
-        if let user = recent.user(provedBy: proof, in: directory, at: now) { return answer(user) }
+        if let user = recent.user(provedBy: proof, in: directory, at: now) { return answer(.success(user)) }
         let isTaken = kafka.shared.logins?.receive(message, by: SaslServer(mechanism, nonce: ""), for: self) {
             shard, checked in
             guard case .loggedIn(let user, _, let milliseconds) = shard.judge(checked, by: mechanism, of: client) else {
-                shard.schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(nil) }
+                shard.schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(.success(nil)) }
                 return
             }
             let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, RecentLogins.millisecondsMax))
             recent.remember(user, provedBy: proof, in: directory, until: end)
-            answer(user)
+            answer(.success(user))
         }
-        if isTaken != true { answer(nil) }
+        if isTaken != true { answer(.failure(.busy)) }
     }
 }
 
@@ -93,23 +90,6 @@ final class RecentLogins: Sendable {
         entries.withLock { entries in
             if entries.count >= Self.countMax { entries.removeAll() }
             entries[proof] = entry
-        }
-    }
-}
-
-extension HTTPRequest {
-    /// The `Authorization` header as the first message of the equivalent SASL mechanism.
-    fileprivate var login: (message: [UInt8], mechanism: SaslMechanism)? {
-        guard let words = headers["authorization"]?.split(separator: " ", maxSplits: 1), words.count == 2 else {
-            return nil
-        }
-        switch words[0].lowercased() {
-        case "basic":
-            guard let text = Data(base64Encoded: String(words[1])), let colon = text.firstIndex(of: UInt8(ascii: ":"))
-            else { return nil }
-            return ([0] + text[..<colon] + [0] + text[(colon + 1)...], .plain)
-        case "bearer": return (Array("n,,\u{1}auth=Bearer \(words[1])\u{1}\u{1}".utf8), .oauthBearer)
-        default: return nil
         }
     }
 }
