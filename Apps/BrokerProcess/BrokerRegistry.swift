@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import BrokerNode
-import ControllerNode
+import Composition
 import Logging
 import NodeRuntime
 public import RegistryServer
 import Settings
+public import Shard
 import Transport
 import WireProtocol
 
