@@ -251,7 +251,7 @@ public enum MetricCatalogue {
         help: "Bytes a second that this broker now copies at most to replicas that moves add.")
     public static let moveSlowdowns = Metric(
         "myelin_move_slowdowns_total", .counter, .one,
-        help: "Times that this broker slowed copying for moves down because clients waited longer than usual.")
+        help: "Always 0, because moves copy at a constant rate.")
 
     // Transactions and groups.
     public static let transactionalIDs = Metric(

@@ -12,7 +12,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
         discussion: """
             The others take over without an interruption for clients. Waits until the broker stores nothing; Ctrl-C only stops \
             waiting. Afterwards it can be stopped and forgotten. --undo lets it have partitions again; what has moved stays where \
-            it is until the next balance. Copying gives way to clients; --throttle sets its rate instead, as for a broker that is \
+            it is until the next balance. Copying has a constant rate; --throttle sets another, as for a broker that is \
             lost and whose copies are missing, and is taken away at the end: it needs the waiting.
 
             EXAMPLES:
