@@ -1,25 +1,32 @@
 # SPDX-License-Identifier: Apache-2.0
 """What a released commit stored is whole for clients of today's: records, groups, quotas, and what is written afterwards.
-Such a cluster can be made secure."""
+Such a cluster can be made secure. Its passwords, tokens and keys still verify."""
 
 from __future__ import annotations
 
 import hashlib
 import json
 import subprocess
+import time
 from collections.abc import Callable
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
+import requests
 from cluster import Cluster
 from confluent_kafka import (
     Consumer, ConsumerGroupTopicPartitions, KafkaError, KafkaException, Message, Producer, TopicPartition)
 from confluent_kafka.admin import (
     AclBinding, AclBindingFilter, AclOperation, AclPermissionType, AdminClient, ResourcePatternType, ResourceType,
     ScramCredentialInfo, ScramMechanism, UserScramCredentialUpsertion)
+from registry import Registry
 
 RELEASED = Path(__file__).parent / "released"
-RELEASES = sorted(path for path in RELEASED.iterdir() if path.is_dir())
+# The releases whose data Kafka clients wrote.
+RELEASES = sorted(path.parent for path in RELEASED.glob("*/cluster.tar.zst"))
+# The release whose data a portal and a registry wrote, and a time shortly afterwards.
+WITH_PORTAL, WRITTEN_AT = RELEASED / "84dffe06", datetime(2026, 12, 26, 12, tzinfo=UTC)
 
 
 def text(value: bytes | None) -> str | None:
@@ -168,3 +175,74 @@ def test_the_data_of_a_released_cluster_opens_whole(release):
         assert has_reader(cluster.bootstrap)
     finally:
         cluster.close()
+
+
+def clock_at(moment: datetime, folder: Path) -> dict[str, str]:
+    """The environment of a process whose wall clock starts at `moment`."""
+    source, library = Path(__file__).with_name("shifted_clock.c"), folder / "shifted_clock.so"
+    shift = int(moment.timestamp() - time.time())
+    subprocess.run(["gcc", "-shared", "-fPIC", f"-DSHIFT_SECONDS={shift}", source, "-o", library], check=True)
+    return {"LD_PRELOAD": str(library)}
+
+
+def without_additions(answer: object, stored: object) -> object:
+    """`answer` without the members that `stored` lacks, because a later release may add some."""
+    if isinstance(answer, dict) and isinstance(stored, dict):
+        return {name: without_additions(value, stored[name]) for name, value in answer.items() if name in stored}
+    if isinstance(answer, list) and isinstance(stored, list) and len(answer) == len(stored):
+        return list(map(without_additions, answer, stored))
+    return answer
+
+
+class Visitor:
+    """Asks a node the questions of `84dffe06/expected.jsonl`, with the secrets that the release gave out."""
+
+    def __init__(self, node, logins: dict):
+        self.node, self.accounts, self.keys = node, logins["accounts"], logins["applications"]
+        self.api = f"http://127.0.0.1:{node.portal_port}/api/v1"
+
+    def answer(self, question: str) -> object:
+        match question.split():
+            case [path]:
+                return Registry(self.node.registry).get(path)
+            case [account, path]:
+                return self.get(path, self.accounts[account]["token"]).json()
+            case [account, "signs", "in"]:
+                return self.sign_in(account, self.accounts[account]["password"])
+            case ["key", "and", "grant", "of", "risk.main"]:
+                return self.offsets_of_scoring()
+        raise AssertionError(f"an unknown question: {question}")
+
+    def get(self, path: str, token: str) -> requests.Response:
+        return requests.get(self.api + path, headers={"authorization": f"Bearer {token}"}, timeout=30)
+
+    def sign_in(self, account: str, password: str) -> int:
+        body = {"email": self.accounts[account]["email"], "password": password}
+        return requests.post(f"{self.api}/tokens", json=body, timeout=30).status_code
+
+    def offsets_of_scoring(self) -> list[object]:
+        port = (self.node.data / "portal" / "login.port").read_text()
+        consumer = Consumer(self.keys["risk"] | {"bootstrap.servers": f"127.0.0.1:{port}", "group.id": "risk.scoring"})
+        partitions = [TopicPartition("shop.orders", index) for index in range(3)]
+        try:
+            committed = [one.offset for one in consumer.committed(partitions, 20)]
+            return [committed, [list(consumer.get_watermark_offsets(one, 20)) for one in partitions]]
+        finally:
+            consumer.close()
+
+
+@pytest.mark.parametrize("has_indexes", [True, False], ids=["indexes", "topics-only"])
+def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tmp_path, has_indexes):
+    unpack(WITH_PORTAL / "standalone.tar.zst", tmp_path)
+    # The node chooses a free port for logins, since another test may have the stored one.
+    (tmp_path / "data" / "portal" / "login.port").unlink()
+    for file in [] if has_indexes else list(tmp_path.glob("data/portal/*.sqlite*")):
+        file.unlink()
+    # At a later date the node would close the month and drop the usage reports.
+    node = own_node(data=tmp_path / "data", environment=clock_at(WRITTEN_AT, tmp_path))
+    visitor = Visitor(node, json.loads((tmp_path / "logins.json").read_text()))
+    for line in (WITH_PORTAL / "expected.jsonl").read_text().splitlines():
+        question, stored = json.loads(line)
+        assert without_additions(visitor.answer(question), stored) == stored, question
+    assert visitor.sign_in("viewer", "another password") == 401
+    assert visitor.get("/me", visitor.accounts["shop"]["token"][:-1] + "0").status_code == 401
