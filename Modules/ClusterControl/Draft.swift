@@ -51,6 +51,7 @@ struct Draft {
         let inSyncMin = inSyncMin(of: id.topic)
         guard let record = change.record(inSyncMin: inSyncMin, isActive: image.isActive) else { return false }
         add(.partitionChanged(record))
+        if before.isReassigning { endGrowth(of: id, from: before) }
         return true
     }
 

@@ -1,62 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+package import Metadata
 public import Primitives
-internal import Settings
-
-extension InternalTopic {
-    /// The topic as the settings define it, with no more replicas than there are brokers.
-    package func definition(on state: ControllerState) -> NewTopic {
-        switch self {
-        case .audit:
-            // One partition keeps the events in order. They are retained for a year by default.
-            definition(
-                on: state, partitions: 1, replicationFactor: .offsetsTopicReplicationFactor,
-                segmentBytes: .offsetsTopicSegmentBytes, cleanup: Self.retention(days: 365))
-        case .usage:
-            // One partition gives every portal the same order. A month that is not yet closed can be read again whole.
-            definition(
-                on: state, partitions: 1, replicationFactor: .offsetsTopicReplicationFactor,
-                segmentBytes: .offsetsTopicSegmentBytes, cleanup: Self.retention(days: 45))
-        case .consumerOffsets:
-            definition(
-                on: state, partitions: state.settings[.offsetsTopicPartitions],
-                replicationFactor: .offsetsTopicReplicationFactor, segmentBytes: .offsetsTopicSegmentBytes)
-        case .lossManifest, .portal, .schemas:
-            // One partition is enough for the few records, and keeps them in order.
-            definition(
-                on: state, partitions: 1, replicationFactor: .offsetsTopicReplicationFactor,
-                segmentBytes: .offsetsTopicSegmentBytes)
-        case .transactionState:
-            definition(
-                on: state, partitions: state.settings[.transactionTopicPartitions],
-                replicationFactor: .transactionTopicReplicationFactor, segmentBytes: .transactionTopicSegmentBytes)
-        }
-    }
-
-    private static func retention(days: Int) -> [NewTopic.Config] {
-        [
-            .init(name: "cleanup.policy", value: "delete"), .init(name: "retention.bytes", value: "-1"),
-            .init(name: "retention.ms", value: String(days * 86_400_000)),
-        ]
-    }
-
-    private func definition(
-        on state: ControllerState, partitions: Int, replicationFactor: BrokerKey<Int>,
-        segmentBytes: BrokerKey<Int>,
-        cleanup: [NewTopic.Config] = [.init(name: "cleanup.policy", value: "compact")]
-    ) -> NewTopic {
-        let brokerCount = max(1, state.image.placementCandidates().count)
-        return NewTopic(
-            name: name, partitionCount: Int32(partitions),
-            replicationFactor: Int16(min(state.settings[replicationFactor], brokerCount)),
-            configs: cleanup + [
-                // The broker's batches are stored as it wrote them, whatever the default of other topics.
-                .init(name: "compression.type", value: "producer"),
-                .init(name: "segment.bytes", value: String(state.settings[segmentBytes])),
-            ])
-    }
-}
+package import Settings
 
 /// Creates an internal topic unless it exists. A broker submits this when it first needs the topic.
 public struct EnsureInternalTopic: ControllerCommand {
@@ -71,9 +17,14 @@ public struct EnsureInternalTopic: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         if let known = state.image.topic(named: topic.name) { return Decision(.success(known.id)) }
-        var plan = TopicPlan(state)
+        let replicaCount = topic.replicaCount(state.settings, brokerCount: state.image.placementCandidates().count)
+        let definition = NewTopic(
+            name: topic.name, partitionCount: Int32(topic.partitionCount(state.settings)),
+            replicationFactor: Int16(replicaCount),
+            configs: topic.configs(state.settings, replicaCount: replicaCount).map { .init(name: $0, value: $1) })
+        var plan = TopicPlan(state, ignoresPolicies: true)
         do throws(CreateTopicRefusal) {
-            let created = try plan.add(topic.definition(on: state), using: &entropy)
+            let created = try plan.add(definition, using: &entropy)
             return Decision(.success(created.id), records: plan.records)
         } catch {
             return Decision(.failure(error))
@@ -83,7 +34,8 @@ public struct EnsureInternalTopic: ControllerCommand {
 
 /// Adds replicas to internal topics as brokers join, up to the configured replication factor. It never removes any.
 ///
-/// In a cluster that began with one broker, the internal topics thus reach three replicas automatically.
+/// In a cluster that began with one broker, the internal topics thus reach three replicas automatically. A service's
+/// topic gets them only while it is growing, so that an operator can give it other replicas afterwards.
 public struct RaiseInternalReplication: ControllerCommand {
     public static var name: String { "RaiseInternalReplication" }
 
@@ -99,7 +51,8 @@ public struct RaiseInternalReplication: ControllerCommand {
         var draft = Draft(state)
         for topic in InternalTopic.allCases {
             guard let known = state.image.topic(named: topic.name) else { continue }
-            let wanted = Int(topic.definition(on: state).replicationFactor)
+            guard topic.writer == .brokers || state.image.isGrowing(topic) else { continue }
+            let wanted = state.image.replicaCountWanted(of: topic, state.settings)
             for (position, partition) in known.partitions.enumerated() {
                 guard draft.records.count < changeCountMax else { break }
                 guard partition.targetReplicas.count < wanted, !partition.isReassigning, partition.leader != .none
@@ -115,7 +68,34 @@ public struct RaiseInternalReplication: ControllerCommand {
     }
 }
 
+extension Draft {
+    /// Raises `min.insync.replicas` of a growing topic if the partition has just got its third replica.
+    ///
+    /// Any earlier, one failed broker could block writes. Any later, the controller could not tell the 1 of a small
+    /// cluster from a 1 that an operator has set.
+    mutating func endGrowth(of id: PartitionID, from before: PartitionImage) {
+        guard let topic = image.topic(id.topic).flatMap({ InternalTopic(rawValue: $0.name) }), image.isGrowing(topic),
+            let after = image.partition(id)
+        else { return }
+        let old = InternalTopic.serviceInSyncMin(replicaCount: before.settledReplicas.count)
+        let new = InternalTopic.serviceInSyncMin(replicaCount: after.settledReplicas.count)
+        guard new > old, after.inSyncReplicas.count >= new else { return }
+        add(.configSet(.topic(topic.name), name: "min.insync.replicas", value: "\(new)"))
+    }
+}
+
 extension MetadataImage {
+    /// How many replicas an internal topic should have on the brokers that can take one now.
+    package func replicaCountWanted(of topic: InternalTopic, _ settings: BrokerSettings) -> Int {
+        topic.replicaCount(settings, brokerCount: placementCandidates().count)
+    }
+
+    /// Whether a service's topic has `min.insync.replicas=1` of its own, as it gets when it is created on a small
+    /// cluster.
+    package func isGrowing(_ topic: InternalTopic) -> Bool {
+        topic.writer == .service && configValue("min.insync.replicas", of: .topic(topic.name)) == "1"
+    }
+
     /// Appends brokers to `replicas` up to `count`, preferring unused racks and then the brokers with fewest replicas.
     fileprivate func extended(_ replicas: [NodeID], to count: Int) -> [NodeID] {
         var replicas = replicas

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+// The partitions, replicas and settings of the internal topics. Services and the controller create topics from these,
+// and the controller raises them to these.
+
+extension InternalTopic {
+    /// The replicas of a service's topic. A service does not know the controllers' settings, so this is fixed.
+    public static let serviceReplicaCount = 3
+
+    /// The `min.insync.replicas` of a service's topic: 2 as soon as that leaves room for one broker to fail.
+    public static func serviceInSyncMin(replicaCount: Int) -> Int { replicaCount >= serviceReplicaCount ? 2 : 1 }
+
+    /// All but the coordinators' topics have one partition, which gives every reader the same order.
+    public func partitionCount(_ settings: BrokerSettings) -> Int {
+        switch self {
+        case .consumerOffsets: settings[.offsetsTopicPartitions]
+        case .transactionState: settings[.transactionTopicPartitions]
+        case .audit, .lossManifest, .portal, .schemas, .usage: 1
+        }
+    }
+
+    /// How many replicas the topic should have where `brokerCount` brokers can take one.
+    public func replicaCount(_ settings: BrokerSettings, brokerCount: Int) -> Int {
+        let wanted =
+            switch self {
+            case .audit, .consumerOffsets, .lossManifest, .usage: settings[.offsetsTopicReplicationFactor]
+            case .transactionState: settings[.transactionTopicReplicationFactor]
+            case .portal, .schemas: Self.serviceReplicaCount
+            }
+        return min(wanted, max(1, brokerCount))
+    }
+
+    /// The topic's own settings when it is created with `replicaCount` replicas.
+    public func configs(_ settings: BrokerSettings, replicaCount: Int) -> [(name: String, value: String)] {
+        let compacted = [("cleanup.policy", "compact")]
+        let inSyncMin = ("min.insync.replicas", "\(Self.serviceInSyncMin(replicaCount: replicaCount))")
+        func retained(days: Int) -> [(String, String)] {
+            [("cleanup.policy", "delete"), ("retention.bytes", "-1"), ("retention.ms", "\(days * 86_400_000)")]
+        }
+        // A broker's batches are stored as it wrote them, whatever the default of other topics.
+        func segments(of size: BrokerKey<Int>) -> [(String, String)] {
+            [("compression.type", "producer"), ("segment.bytes", "\(settings[size])")]
+        }
+        switch self {
+        case .audit: return retained(days: 365) + segments(of: .offsetsTopicSegmentBytes)
+        // A month that is not yet closed can be read again whole.
+        case .usage: return retained(days: 45) + segments(of: .offsetsTopicSegmentBytes)
+        case .consumerOffsets, .lossManifest: return compacted + segments(of: .offsetsTopicSegmentBytes)
+        case .transactionState: return compacted + segments(of: .transactionTopicSegmentBytes)
+        // An index that was offline for less than a day finds every tombstone that it has missed.
+        case .portal: return compacted + [("delete.retention.ms", "86400000"), inSyncMin]
+        // A schema of the largest size fits, however many of its characters JSON has to escape.
+        case .schemas: return compacted + [("max.message.bytes", "\(8 << 20)"), inSyncMin]
+        }
+    }
+}

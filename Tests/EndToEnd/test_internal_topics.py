@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The platform's own topics get their replicas as a cluster grows, so that its first broker can be lost."""
+
+import json
+
+from confluent_kafka.admin import AdminClient, ConfigResource
+from portal import PASSWORD, Account
+from registry import Registry, record
+
+TOPICS = ["__usage", "_portal", "_schemas"]
+SERVICE_TOPICS = ["_portal", "_schemas"]
+
+
+def in_sync_minimums(cluster):
+    admin = AdminClient(cluster.client)
+    answers = admin.describe_configs([ConfigResource("topic", topic) for topic in SERVICE_TOPICS])
+    return [answer.result(30)["min.insync.replicas"].value for answer in answers.values()]
+
+
+def short_of_replicas(cluster):
+    """The topics of which the doctor warns."""
+    findings = json.loads(cluster.myelin("doctor", "uneven-replication", "--output", "json").stdout)["findings"]
+    return sorted(one["subject"].removeprefix("topic ") for one in findings if one["severity"] == "warning")
+
+
+def registry_of(cluster, broker):
+    return Registry((cluster.directory / "registry").read_text().strip().split(",")[broker - 1])
+
+
+def test_accounts_and_schemas_outlive_the_broker_that_a_cluster_began_with(own_cluster):
+    cluster = own_cluster(
+        brokers=1, controllers=1, portals=1,
+        # No balancing, until the test shortens the interval; the controller sees that at its next check of leaders.
+        settings={
+            "myelin.portal.password.cost": 4, "myelin.balance.interval.ms": 3_600_000,
+            "leader.imbalance.check.interval.seconds": 1})
+    ann = Account(cluster.node("portal", 1)["portal"], "ann@example.com")
+    order = registry_of(cluster, 1).register("orders", record("Order", "id"))
+    cluster.until("the portal has started the metering", lambda: "__usage" in cluster.metadata().topics)
+    assert in_sync_minimums(cluster) == ["1", "1"]
+    assert short_of_replicas(cluster) == []
+
+    cluster.tool("add-broker")
+    cluster.tool("add-broker")
+    cluster.until("the doctor warns", lambda: short_of_replicas(cluster) == TOPICS)
+    cluster.myelin("config", "alter", "--broker", "all", "--set", "myelin.balance.interval.ms=1000")
+    for topic in TOPICS:
+        cluster.until_in_sync(topic)
+    cluster.until("two replicas have to acknowledge", lambda: in_sync_minimums(cluster) == ["2", "2"])
+    assert short_of_replicas(cluster) == []
+
+    cluster.kill("broker", 1)
+    cluster.until("other brokers lead", lambda: all(cluster.leader(topic) != 1 for topic in TOPICS))
+    registry = registry_of(cluster, 2)
+    assert registry.get("/subjects/orders/versions/1")["id"] == order
+    assert registry.register("parcels", record("Parcel", "id")) == order + 1
+    # A new portal has no index, so it knows only what the topic has.
+    cluster.tool("add-portal")
+    stranger = Account(cluster.node("portal", 2)["portal"])
+    assert stranger.post("tokens", {"email": ann.email, "password": PASSWORD}).status_code == 201
