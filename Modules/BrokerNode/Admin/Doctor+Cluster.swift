@@ -222,8 +222,10 @@ extension Doctor {
     }
 
     /// Finds partitions with fewer replicas than the rest of their topic, as left by a move that named too few brokers.
+    /// An internal topic is first compared with what the cluster could give it.
     func unevenReplication() -> [Admin.Finding] {
         facts.view.image.topicsByName().compactMap { topic in
+            if let finding = weakInternalTopic(topic) { return finding }
             let counts = topic.partitions.map(\.targetReplicas.count)
             let most = counts.max() ?? 0
             let uneven = counts.indices.filter { counts[$0] < most }
@@ -235,6 +237,29 @@ extension Doctor {
                 "Name \(most) brokers for each with 'myelin partition move'.",
                 command: "myelin partition list \(topic.name)")
         }
+    }
+
+    private func weakInternalTopic(_ topic: TopicImage) -> Admin.Finding? {
+        guard let kind = InternalTopic(rawValue: topic.name) else { return nil }
+        let image = facts.view.image
+        let wanted = image.replicaCountWanted(of: kind, facts.view.configs.settings)
+        let short = topic.partitions.indices.filter { topic.partitions[$0].targetReplicas.count < wanted }
+        if !short.isEmpty {
+            return finding(
+                .unevenReplication, .warning, "topic \(topic.name)",
+                "The replicas of \(list(short, of: topic)) are fewer than the \(wanted) that this cluster could give"
+                    + " them: the platform's own data survives fewer failures.",
+                kind.writer == .brokers || image.isGrowing(kind)
+                    ? "Wait: the controller adds replicas at its next step of balancing."
+                    : "Name \(wanted) brokers with 'myelin partition move'.",
+                command: "myelin partition list \(topic.name)")
+        }
+        let inSyncMin = InternalTopic.serviceInSyncMin(replicaCount: topic.partitions[0].settledReplicas.count)
+        guard image.isGrowing(kind), inSyncMin > 1 else { return nil }
+        return finding(
+            .unevenReplication, .warning, "topic \(topic.name)",
+            "\(topic.name) has min.insync.replicas=1: it can acknowledge a change that only one disk has.",
+            "Raise the setting.", command: "myelin topic alter \(topic.name) --set min.insync.replicas=\(inSyncMin)")
     }
 
     /// Lists partitions for a message, as in `orders-0, orders-3`.
