@@ -1,23 +1,37 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+public import Primitives
+internal import Settings
 public import WireProtocol
 
 extension AdminClient {
-    /// Creates a compacted topic of one partition for the platform's own state, unless another process was quicker.
+    /// Creates the topic of a service, unless another process was quicker. Policies do not apply to it.
     ///
-    /// It gets three replicas, or as many as there are live brokers. Policies do not apply to it.
-    public func createStateTopic(_ name: String, configs: [String: String]) async throws(RPCError) {
-        let replicaCount = max(1, min(3, try await clusterInfo().brokers.count { !$0.isFenced }))
-        let fixed = ["cleanup.policy": "compact", "min.insync.replicas": replicaCount == 3 ? "2" : "1"]
-        let topic = Admin.NewTopic.with {
-            ($0.name, $0.partitionCount, $0.replicationFactor) = (name, 1, Int16(replicaCount))
-            $0.configs = configs.merging(fixed) { $1 }.sorted { $0.key < $1.key }.map { name, value in
+    /// On a small cluster it gets a replica on each live broker, and the controller adds more as brokers join.
+    public func createStateTopic(_ topic: InternalTopic) async throws(RPCError) {
+        precondition(topic.writer == .service, "only brokers create \(topic.name)")
+        let defaults = BrokerSettings()
+        let brokerCount = try await clusterInfo().brokers.count { !$0.isFenced }
+        let replicaCount = topic.replicaCount(defaults, brokerCount: brokerCount)
+        let request = Admin.NewTopic.with {
+            $0.name = topic.name
+            $0.partitionCount = Int32(topic.partitionCount(defaults))
+            $0.replicationFactor = Int16(replicaCount)
+            $0.configs = topic.configs(defaults, replicaCount: replicaCount).map { name, value in
                 .with { ($0.name, $0.value) = (name, value) }
             }
         }
-        for outcome in try await createTopics([topic], ignoresPolicies: true) {
+        for outcome in try await createTopics([request], ignoresPolicies: true) {
             if let error = outcome.error, error.code != .alreadyExists { throw error }
         }
+    }
+
+    /// The id of an internal topic; nil if it does not exist.
+    public func id(of topic: InternalTopic) async throws(RPCError) -> TopicID? {
+        guard let description = try await describeTopics([topic.name]).first else { return nil }
+        guard let error = description.error else { return description.topicID }
+        guard error.code == .notFound else { throw error }
+        return nil
     }
 }

@@ -2,7 +2,7 @@
 
 /// Where a table is stored, and which fields can be looked up or searched.
 public struct TableSettings: Hashable, Sendable {
-    /// The compacted topic that has the rows.
+    /// The name of the topic that has the rows: an `InternalTopic` that a service writes.
     public var topic: String
     /// File of the SQLite index. It can be deleted at any time, and is then built again.
     public var indexPath: String

@@ -25,7 +25,7 @@ struct TableTests {
         ) async throws {
             client = try MyelinClient(bootstrap: proxy?.address ?? node.address, createsTopics: false)
             indexPath = node.folder + "/\(name).sqlite"
-            var settings = TableSettings(topic: "rows", indexPath: indexPath)
+            var settings = TableSettings(topic: "_portal", indexPath: indexPath)
             settings.changeMilliseconds = milliseconds
             settings.watchMilliseconds = 100
             table = try Table(settings, client: client, admin: node.client) { _ in }
@@ -113,7 +113,7 @@ struct TableTests {
         try await AdminNode.with { node in
             let first = try await Process("a", on: node)
             for name in ["x", "y"] { try await first.count(name) }
-            _ = try await node.client.deleteTopics(["rows"])
+            _ = try await node.client.deleteTopics(["_portal"])
             let second = try await Process("b", on: node)
             for name in ["p", "q", "r"] { try await second.count(name) }
             while try await first.table.read({ try $0.ids("counter") }) != ["p", "q", "r"] {
