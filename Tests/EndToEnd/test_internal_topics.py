@@ -19,7 +19,8 @@ def in_sync_minimums(cluster):
 
 def short_of_replicas(cluster):
     """The topics of which the doctor warns."""
-    findings = json.loads(cluster.myelin("doctor", "uneven-replication", "--output", "json").stdout)["findings"]
+    answer = cluster.myelin("doctor", "uneven-replication", "--output", "json", check=False)
+    findings = json.loads(answer.stdout)["findings"]
     return sorted(one["subject"].removeprefix("topic ") for one in findings if one["severity"] == "warning")
 
 
