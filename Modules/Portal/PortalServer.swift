@@ -4,6 +4,7 @@ internal import FoundationEssentials
 internal import HTTPRouting
 internal import Hummingbird
 public import Logging
+internal import PortalAPI
 internal import Tables
 public import Transport
 
@@ -40,7 +41,7 @@ public struct PortalServer: Sendable {
             hasProvider: settings.identityProvider != nil)
         let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: SecurityHeaders())
-        PortalAPI(service: service, identity: identity).add(to: router)
+        APIServer(service: service, identity: identity).add(to: router)
         PortalPages(service: service, identity: identity).add(to: router)
         if let provider = settings.identityProvider, let address = settings.address {
             ProviderSignIn(identity: identity, provider: IdentityProvider(provider), address: address).add(to: router)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Cryptography
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 

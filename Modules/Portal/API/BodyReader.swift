@@ -3,6 +3,7 @@
 internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Text
 
@@ -31,7 +32,7 @@ struct BodyReader<Body: APIBody>: Sendable {
         do {
             value = try JSONValue(parsing: bytes)
         } catch {
-            throw Problem(.badRequest, "the body is no JSON: \(error)")
+            throw Problem(.badRequest, "the body is not valid JSON: \(error)")
         }
         if let error = schema.validate(value).first { throw problem(error, value) }
         do {
@@ -58,7 +59,7 @@ struct BodyReader<Body: APIBody>: Sendable {
         }
         let path = error.path.split(separator: "/").map(String.init)
         return Problem(
-            field: path.joined(separator: "."), "is not as it has to be: \(error.message)",
+            field: path.joined(separator: "."), "is invalid: \(error.message)",
             validValue: path.first.flatMap(example))
     }
 

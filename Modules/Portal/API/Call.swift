@@ -3,6 +3,7 @@
 internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Tenancy
 internal import Text

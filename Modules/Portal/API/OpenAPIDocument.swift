@@ -5,6 +5,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
 internal import OrderedCollections
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Text
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Usage
@@ -65,8 +66,6 @@ extension ClosedRange<Day> {
 }
 
 extension Month {
-    static let example = Day.example.month
-
     /// - Throws: `TenancyRefusal.invalid` unless the text is a month such as `2027-12`.
     static func read(_ text: String) throws -> Month {
         guard let month = Month(text.filter { !$0.isWhitespace }) else {
@@ -74,8 +73,4 @@ extension Month {
         }
         return month
     }
-}
-
-extension Day {
-    static let example = Day(Moment.example.timestamp)
 }

@@ -5,32 +5,13 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import MyelinClient
 internal import NIOCore
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Tables
 internal import Tenancy
 internal import Transport
 internal import UsageStore
 internal import WireProtocol
-
-/// The body of an error response (RFC 9457).
-struct ProblemDetails: APIBody {
-    var type = "about:blank"
-    var title: String
-    var status: Int
-    /// A sentence for people.
-    var detail: String
-    /// The invalid member or parameter of the request.
-    var field: String?
-    /// The broken rule, worded to follow the field's name: "has to be from 1 to 10000".
-    var rule: String?
-    /// A value that would be accepted.
-    var validValue: String?
-
-    static let example = ProblemDetails(
-        title: "Unprocessable Content", status: 422, detail: "'partitions' has to be from 1 to 10000",
-        field: "partitions", rule: "has to be from 1 to 10000", validValue: "6")
-    static let schemaName = "Problem"
-}
 
 /// An error with the HTTP response that reports it.
 struct Problem: Error {

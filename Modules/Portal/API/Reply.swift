@@ -4,6 +4,7 @@ internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import PortalAPI
 
 /// What a handler gives back: a status and, mostly, a body.
 protocol Reply: Sendable {
@@ -101,16 +102,6 @@ enum Either<First: Reply, Second: Reply>: Reply {
         case .second(let reply): try reply.response()
         }
     }
-}
-
-/// One page of a list.
-struct List<Item: APIBody>: APIBody {
-    var items: [Item]
-    /// `cursor` of the next part; absent after the last one.
-    var next: String?
-
-    static var example: Self { List(items: [.example], next: "50") }
-    static var schemaName: String { "\(Item.schemaName)List" }
 }
 
 extension List {

@@ -2,6 +2,7 @@
 
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import Text
 
 /// One operation of the API. The table of routes drives the router and the OpenAPI document, from which the tests are

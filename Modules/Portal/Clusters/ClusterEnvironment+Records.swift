@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 

@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry

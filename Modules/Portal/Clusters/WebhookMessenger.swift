@@ -2,6 +2,7 @@
 
 internal import Cryptography
 internal import FoundationEssentials
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Text

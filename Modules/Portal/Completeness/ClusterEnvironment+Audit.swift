@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Metering
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Usage

@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import FoundationEssentials
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import Usage
 internal import WireProtocol

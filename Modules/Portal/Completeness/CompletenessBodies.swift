@@ -1,43 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Primitives
 internal import Usage
 
-extension Completeness.Verdict: Choice {}
-extension Completeness.Gap.Kind: Choice {}
-
 /// The most gaps that an answer lists for one topic. The most severe come first.
 private let gapCountMax = 500
-
-struct TopicCompleteness: APIBody {
-    struct Window: Codable {
-        var start: Moment
-        var written, stored, lost: Int64
-        var groups: [GroupFigures]
-    }
-
-    var topic: String
-    var from, to: Moment
-    var verdict: Completeness.Verdict
-    var written, stored, lost: Int64
-    /// Offsets that are in no figure yet.
-    var uncounted: Int64
-    /// False if the share of transaction markers in some offsets is an estimate.
-    var isExact: Bool
-    var lastWritten: Moment?
-    var groups: [GroupFigures]
-    /// The hours in which records were written.
-    var windows: [Window]
-    var gaps: [GapFigures]
-    /// It includes the gaps that are not listed.
-    var gapCount: Int
-
-    static let example = TopicCompleteness(
-        topic: "payments.orders", from: .example, to: .example, verdict: .incomplete, written: 10_000, stored: 10_000,
-        lost: 0, uncounted: 0, isExact: true, lastWritten: .example, groups: [.example],
-        windows: [Window(start: .example, written: 10_000, stored: 10_000, lost: 0, groups: [.example])],
-        gaps: [.example], gapCount: 1)
-}
 
 extension TopicCompleteness {
     init(_ audit: TopicAudit) {
@@ -59,34 +27,6 @@ extension TopicCompleteness {
     }
 }
 
-struct PipelineCompleteness: APIBody {
-    struct HopFigures: Codable {
-        var topic: String
-        var verdict: Completeness.Verdict
-        var written, stored, lost: Int64
-        var isExact: Bool
-        /// The users that read this topic and write the next.
-        var applications: [String]
-        /// Absent for the last topic, and if no such user is known.
-        var reader: GroupFigures?
-        var gaps: [GapFigures]
-    }
-
-    var from, to: Moment
-    var agrees: Bool
-    /// The topic of the first hop whose verdict is not `complete`.
-    var firstDisagreement: String?
-    var hops: [HopFigures]
-
-    static let example = PipelineCompleteness(
-        from: .example, to: .example, agrees: false, firstDisagreement: "payments.orders",
-        hops: [
-            HopFigures(
-                topic: "payments.orders", verdict: .incomplete, written: 10_000, stored: 10_000, lost: 0, isExact: true,
-                applications: ["payments.billing"], reader: .example, gaps: [.example])
-        ])
-}
-
 extension PipelineCompleteness {
     init(_ pipeline: PipelineAudit) {
         let hops = pipeline.hops.map { audit, hop in
@@ -105,38 +45,12 @@ extension PipelineCompleteness {
     }
 }
 
-struct GroupFigures: Codable {
-    var group: String
-    var read, pending, missed, unverified, beforeStart: Int64
-    /// The age of the oldest unread record now. Absent in windows, and while it is not known.
-    var timeLagMilliseconds: Int64?
-
-    static let example = GroupFigures(
-        group: "payments.billing", read: 9_999, pending: 0, missed: 1, unverified: 0, beforeStart: 0,
-        timeLagMilliseconds: 0)
-}
-
 extension GroupFigures {
     fileprivate init(_ group: String, _ reading: Completeness.Reading, lag: Int64?) {
         self.init(
             group: group, read: reading.read, pending: reading.pending, missed: reading.missed,
             unverified: reading.unverified, beforeStart: reading.beforeStart, timeLagMilliseconds: lag)
     }
-}
-
-struct GapFigures: Codable {
-    var kind: Completeness.Gap.Kind
-    var isFailure: Bool
-    /// Absent for `lost` and `uncounted`.
-    var group: String?
-    var partition: Int32
-    /// Both are part of the gap.
-    var firstOffset, lastOffset: Int64
-    var records: Int64
-
-    static let example = GapFigures(
-        kind: .skipped, isFailure: true, group: "payments.billing", partition: 0, firstOffset: 5_000,
-        lastOffset: 5_000, records: 1)
 }
 
 extension GapFigures {

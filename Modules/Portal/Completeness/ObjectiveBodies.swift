@@ -1,39 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Tenancy
 internal import Usage
 
-/// Percentages are texts, such as `"99.99"`, so that no client rounds them.
-struct NewObjectives: APIBody {
-    struct CompletenessTerms: Codable {
-        var percent: String
-        /// Absent: every group.
-        var group: String?
-
-        func target() throws -> CompletenessTarget {
-            CompletenessTarget(try Percentage(percent, field: "completeness.percent"), group: group)
-        }
+extension NewObjectives.CompletenessTerms {
+    func target() throws -> CompletenessTarget {
+        CompletenessTarget(try Percentage(percent, field: "completeness.percent"), group: group)
     }
+}
 
-    struct FreshnessTerms: Codable {
-        var percent: String
-        /// Absent: every group.
-        var group: String?
-        var lagMinutes, silenceMinutes: Int64?
-
-        func target() throws -> FreshnessTarget {
-            FreshnessTarget(
-                try Percentage(percent, field: "freshness.percent"), group: group, lagMinutesMax: lagMinutes,
-                silenceMinutesMax: silenceMinutes)
-        }
+extension NewObjectives.FreshnessTerms {
+    func target() throws -> FreshnessTarget {
+        FreshnessTarget(
+            try Percentage(percent, field: "freshness.percent"), group: group, lagMinutesMax: lagMinutes,
+            silenceMinutesMax: silenceMinutes)
     }
-
-    var completeness: CompletenessTerms?
-    var freshness: FreshnessTerms?
-
-    static let example = NewObjectives(
-        completeness: CompletenessTerms(percent: "99.99", group: "payments.billing"),
-        freshness: FreshnessTerms(percent: "99", group: "payments.billing", lagMinutes: 5, silenceMinutes: 60))
 }
 
 extension Percentage {
@@ -44,52 +26,6 @@ extension Percentage {
         }
         self = percentage
     }
-}
-
-/// An objective is absent if the topic does not have it.
-struct ObjectivesStatus: APIBody {
-    struct CompletenessStatus: Codable {
-        var percent: String
-        var group: String?
-        /// In records.
-        var budget: BudgetFigures
-    }
-
-    struct FreshnessStatus: Codable {
-        var percent: String
-        var group: String?
-        var lagMinutes, silenceMinutes: Int64?
-        /// In minutes.
-        var budget: BudgetFigures
-    }
-
-    struct BudgetFigures: Codable {
-        var since: Moment
-        var total, bad, allowed, remaining: Int64
-        var achievedPercent: String
-        var isUsedUp: Bool
-        var days: [DayFigures]
-    }
-
-    struct DayFigures: Codable {
-        var day: String
-        var total, bad: Int64
-    }
-
-    var completeness: CompletenessStatus?
-    var freshness: FreshnessStatus?
-
-    static let example = ObjectivesStatus(
-        completeness: CompletenessStatus(
-            percent: "99.99", group: "payments.billing",
-            budget: BudgetFigures(
-                since: .example, total: 100_000, bad: 1, allowed: 10, remaining: 9, achievedPercent: "99.999",
-                isUsedUp: false, days: [DayFigures(day: "2027-12-31", total: 100_000, bad: 1)])),
-        freshness: FreshnessStatus(
-            percent: "99", group: "payments.billing", lagMinutes: 5, silenceMinutes: 60,
-            budget: BudgetFigures(
-                since: .example, total: 1_000, bad: 2, allowed: 432, remaining: 430, achievedPercent: "99.8",
-                isUsedUp: false, days: [DayFigures(day: "2027-12-31", total: 1_000, bad: 2)])))
 }
 
 extension ObjectivesStatus {

@@ -3,6 +3,7 @@
 internal import Cryptography
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Cryptography
+internal import PortalAPI
 internal import Text
 
 /// A password as it is stored: `$scrypt$ln=15,r=8,p=1$SALT$HASH`, salt and hash in Base64.

@@ -5,6 +5,7 @@ internal import FoundationEssentials
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
+internal import PortalAPI
 internal import Text
 
 /// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).

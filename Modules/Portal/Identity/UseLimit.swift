@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Governance
+internal import PortalAPI
 package import Primitives
 internal import Synchronization
 

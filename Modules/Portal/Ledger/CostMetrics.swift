@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import PortalAPI
 internal import Synchronization
 
 /// Each tenant's cost of the running month and its budget, in the Prometheus text format. The worker computes them, so

@@ -6,6 +6,7 @@ internal import Ledger
 internal import Logging
 internal import Metering
 internal import OrderedCollections
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Usage

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import PortalAPI
 internal import Primitives
 internal import Tables
 internal import Tenancy

@@ -3,6 +3,7 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import Ledger
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Text

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Hummingbird
+internal import PortalAPI
 internal import Tenancy
 
 private struct AccountPage: Sendable {

@@ -2,6 +2,7 @@
 
 internal import Governance
 internal import Ledger
+internal import PortalAPI
 internal import Tenancy
 
 extension PortalPages {

@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Ledger
 internal import Metering
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Usage

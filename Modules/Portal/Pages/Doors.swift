@@ -2,6 +2,7 @@
 
 internal import HTTPTypes
 internal import Hummingbird
+internal import PortalAPI
 internal import Tenancy
 
 // The sign-in and registration pages.

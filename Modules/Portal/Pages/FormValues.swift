@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Hummingbird
+internal import PortalAPI
 internal import Tenancy
 
 /// What a browser sent in a query or a form, by name.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Tenancy
 
 /// The home page: what waits for the account's decision and, for new users, the steps to a first event.

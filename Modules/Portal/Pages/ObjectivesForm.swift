@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Tenancy
 
 // The fields are named as the service's refusals name them, so that each error appears beside its field.

@@ -5,6 +5,7 @@ internal import Governance
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import PortalAPI
 internal import Tenancy
 
 /// The HTML pages: every path outside `/api`. Like the API, they read and act through `PortalService`.

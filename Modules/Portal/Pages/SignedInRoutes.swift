@@ -3,6 +3,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import PortalAPI
 internal import Tenancy
 internal import Transport
 

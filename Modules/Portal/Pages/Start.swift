@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Tenancy
 
 // From nothing to the first event: a team, a topic and a program's key, in one form.

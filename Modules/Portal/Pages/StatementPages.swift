@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import PortalAPI
 internal import Tenancy
 internal import Transport
 internal import Usage
@@ -80,7 +81,7 @@ extension PortalPages {
     /// The API serves the files, and accepts the browser's session.
     private static func downloads(_ path: String) -> [PageLink] {
         [("Download CSV", "csv"), ("Download FOCUS", "focus")].map {
-            PageLink($0, "\(PortalAPI.prefix)\(path)?format=\($1)")
+            PageLink($0, "\(APIServer.prefix)\(path)?format=\($1)")
         }
     }
 

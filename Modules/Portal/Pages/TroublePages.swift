@@ -3,6 +3,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
+internal import PortalAPI
 
 /// Turns errors of page routes into error pages. The API has its own middleware.
 struct TroublePages: RouterMiddleware {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Ledger
+internal import PortalAPI
 internal import Usage
 
 // The ledger's terms as the pages say them.

@@ -3,6 +3,7 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import Ledger
+internal import PortalAPI
 internal import Primitives
 internal import RegistryClient
 internal import SchemaRegistry
@@ -12,9 +13,7 @@ internal import UsageStore
 
 /// Something that no client has used for a while.
 struct IdleThing: Sendable {
-    enum Kind: String, Codable, CaseIterable, Sendable { case topic, group, application, subject }
-
-    let kind: Kind
+    let kind: IdleKind
     let name: String
     /// Empty if it belongs to no tenant.
     let tenant: String
@@ -80,9 +79,9 @@ private struct Census: Sendable {
     /// Nil for all.
     private let tenants: Set<String>?
     /// The latest use of each name.
-    private var uses: [IdleThing.Kind: [String: Timestamp]] = [:]
+    private var uses: [IdleKind: [String: Timestamp]] = [:]
     /// A consumer that waits for records leaves no trace in the usage, but its group has a member.
-    private var waiting: [IdleThing.Kind: Set<String>] = [:]
+    private var waiting: [IdleKind: Set<String>] = [:]
 
     init(
         watched: WatchedTime, contacts: [Contact], groups: [Admin.GroupLag], environment: String, tenants: Set<String>?
@@ -94,7 +93,7 @@ private struct Census: Sendable {
         }
         for contact in contacts {
             guard let time = contact.usedAt else { continue }
-            let names: [(IdleThing.Kind, String)] = [
+            let names: [(IdleKind, String)] = [
                 (.topic, contact.topic), (.group, contact.group), (.application, contact.principal),
             ]
             for (kind, name) in names { uses[kind, default: [:]][name] = max(uses[kind]?[name] ?? time, time) }
@@ -157,7 +156,7 @@ private struct Census: Sendable {
     }
 
     private func thing(
-        _ kind: IdleThing.Kind, _ name: String, of tenant: String, createdAt: Timestamp, _ evidence: String
+        _ kind: IdleKind, _ name: String, of tenant: String, createdAt: Timestamp, _ evidence: String
     ) -> IdleThing? {
         guard tenants?.contains(tenant) ?? true, waiting[kind]?.contains(name) != true else { return nil }
         let last = uses[kind]?[name]

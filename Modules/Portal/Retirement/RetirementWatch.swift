@@ -5,6 +5,7 @@ internal import AdminProtocol
 internal import ClusterSecurity
 internal import FoundationEssentials
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Usage

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Primitives
 internal import SchemaRegistry
 
@@ -15,14 +16,7 @@ struct TopicSubject: Sendable {
     let recent: [SchemaVersion]
 }
 
-/// What the brokers check in one part of each record that is produced to a topic.
-enum SchemaValidation: String, Codable, CaseIterable, Sendable {
-    case off
-    /// The record must name a schema of the topic.
-    case id
-    /// The record must also decode by that schema.
-    case payload
-
+extension SchemaValidation {
     static let deadLetterSetting = "myelin.schema.dead.letter.topic"
     /// Turns the validation of values on, and sets its depth. Keys that are validated follow that depth.
     private static let depthSetting = "myelin.schema.validation"

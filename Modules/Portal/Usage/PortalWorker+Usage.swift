@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Logging
 internal import Metering
+internal import PortalAPI
 internal import Primitives
 internal import Usage
 internal import UsageStore

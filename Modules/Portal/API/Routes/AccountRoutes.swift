@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var accountRoutes: [Route] {
         [
             Route(.post, "accounts", "Register", .anybody, use: register),
@@ -80,22 +81,6 @@ extension PortalAPI {
     }
 }
 
-private struct NewAccount: APIBody {
-    var name, email, password: String
-    static let example = NewAccount(name: "Ann Lee", email: "ann@example.com", password: "correct horse battery")
-    static let rules: [String: JSONValue] = [
-        "name": .text(100), "email": .email, "password": ["minLength": 10, "maxLength": 1_000],
-    ]
-}
-
-private struct AccountView: APIBody {
-    var email, name: String
-    var isPlatformAdmin, isDisabled: Bool
-    static let example = AccountView(
-        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false)
-    static let schemaName = "Account"
-}
-
 extension AccountView {
     fileprivate init(_ account: Account) {
         self.init(
@@ -104,64 +89,10 @@ extension AccountView {
     }
 }
 
-private struct AccountEdit: APIBody {
-    var isDisabled, isPlatformAdmin: Bool?
-    static let example = AccountEdit(isDisabled: true, isPlatformAdmin: false)
-}
-
-private struct Me: APIBody {
-    var email, name: String
-    var isPlatformAdmin: Bool
-    var tenants: [Membership]
-    static let example = Me(email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, tenants: [.example])
-}
-
-private struct Membership: APIBody {
-    var tenant: String
-    var role: TenantRole
-    static let example = Membership(tenant: "payments", role: .admin)
-}
-
-private struct PasswordChange: APIBody {
-    var oldPassword, newPassword: String
-    static let example = PasswordChange(oldPassword: "correct horse battery", newPassword: "staple of the day")
-    static let rules: [String: JSONValue] = ["newPassword": ["minLength": 10, "maxLength": 1_000]]
-}
-
-private struct Login: APIBody {
-    var email, password: String
-    /// What it is for.
-    var label: String?
-    /// nil: until it is revoked.
-    var expires: Moment?
-    static let example = Login(
-        email: "ann@example.com", password: "correct horse battery", label: "ci", expires: Moment("2099-12-31"))
-    static let rules: [String: JSONValue] = ["label": .text(100)]
-}
-
-private struct NewToken: APIBody {
-    var token: String
-    static let example = NewToken(token: "myelin_fJ2b_x7Kq")
-}
-
-private struct TokenView: APIBody {
-    var id, label: String
-    var createdAt: Moment
-    var expires: Moment?
-    static let example = TokenView(id: "fJ2b", label: "ci", createdAt: .example, expires: .example)
-    static let schemaName = "Token"
-}
-
 extension TokenView {
     fileprivate init(_ token: AccessToken) {
         self.init(
             id: token.id, label: token.label, createdAt: Moment(token.createdAt),
             expires: token.expiresAt.map(Moment.init))
     }
-}
-
-private struct EnvironmentView: APIBody {
-    var name: String
-    static let example = EnvironmentView(name: "production")
-    static let schemaName = "Environment"
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var applicationRoutes: [Route] {
         [
             Route(
@@ -70,41 +71,6 @@ extension PortalAPI {
     }
 }
 
-private struct NewApplication: APIBody {
-    var name: String
-    var environment: String?
-    static let example = NewApplication(name: "billing", environment: "production")
-    static let rules: [String: JSONValue] = ["name": .name]
-}
-
-/// Only this response contains the password.
-private struct ApplicationKey: APIBody {
-    var name, principal: String
-    /// What a Kafka client needs, by Kafka's names.
-    var clientConfig: [String: String]
-    /// What a client of the schema registry needs. It is separate because Kafka clients refuse unknown settings.
-    var registryConfig: [String: String]?
-    static let example = ApplicationKey(
-        name: "payments.billing", principal: "User:payments.billing",
-        clientConfig: [
-            "bootstrap.servers": "127.0.0.1:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512",
-            "sasl.username": "payments.billing", "sasl.password": "…", "ssl.ca.pem": "…",
-        ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"])
-}
-
-private struct ApplicationView: APIBody {
-    var name, principal, tenant, environment: String
-    var state: ProvisioningState
-    var createdBy: String
-    var createdAt: Moment
-    /// When it got its password; absent while it has none.
-    var keyedAt: Moment?
-    static let example = ApplicationView(
-        name: "payments.billing", principal: "User:payments.billing", tenant: "payments", environment: "production",
-        state: .ready, createdBy: "ann@example.com", createdAt: .example, keyedAt: .example)
-    static let schemaName = "Application"
-}
-
 extension ApplicationView {
     fileprivate init(_ application: ClientApplication) {
         self.init(
@@ -113,5 +79,3 @@ extension ApplicationView {
             createdAt: Moment(application.createdAt), keyedAt: application.keyedAt.map(Moment.init))
     }
 }
-
-extension ProvisioningState: Choice {}

@@ -2,8 +2,9 @@
 
 internal import Governance
 internal import HTTPTypes
+internal import PortalAPI
 
-extension PortalAPI {
+extension APIServer {
     var completenessRoutes: [Route] {
         [
             Route(

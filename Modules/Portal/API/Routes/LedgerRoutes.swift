@@ -3,10 +3,11 @@
 internal import Governance
 internal import HTTPTypes
 internal import Ledger
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Usage
 
-extension PortalAPI {
+extension APIServer {
     var ledgerRoutes: [Route] {
         [
             Route(
@@ -108,10 +109,6 @@ extension PortalAPI {
         return Done()
     }
 }
-
-private enum StatementFormat: String, Choice { case json, csv, focus }
-
-extension Statement.Grouping: Choice {}
 
 extension Parameter {
     fileprivate static let format = Parameter(

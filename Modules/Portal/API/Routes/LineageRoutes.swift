@@ -5,11 +5,12 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Metering
 internal import NIOCore
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 internal import Usage
 
-extension PortalAPI {
+extension APIServer {
     var lineageRoutes: [Route] {
         let exporting: [Parameter] = [.environment, .lineageDays, .datasetNamespace] + .paging
         return [
@@ -81,20 +82,6 @@ private struct OpenLineagePage: Reply {
     }
 }
 
-// MARK: Lineage
-
-private struct LineageBody: APIBody {
-    var topic, tenant, environment: String
-    /// The first and the last day of the volumes.
-    var from, to: String
-    var producers, consumers: [LineageUser]
-    var graph: LineageGraphBody
-    static let example = LineageBody(
-        topic: "payments.orders", tenant: "payments", environment: "production", from: "2027-12-02", to: "2027-12-31",
-        producers: [.example], consumers: [.example], graph: .example)
-    static let schemaName = "Lineage"
-}
-
 extension LineageBody {
     fileprivate init(_ lineage: TopicLineage) {
         let topic = lineage.topic
@@ -109,20 +96,6 @@ extension LineageBody {
     }
 }
 
-/// A producer or consumer of the topic.
-private struct LineageUser: APIBody {
-    var application, principal, tenant: String
-    var bytes, records: Int64
-    var lastSeen: Moment
-    /// Consumers only.
-    var groups: [String]?
-    /// Present if there is exactly one.
-    var group: String?
-    static let example = LineageUser(
-        application: "reports.daily", principal: "User:reports.daily", tenant: "reports", bytes: 1_048_576,
-        records: 4_096, lastSeen: .example, groups: ["reports.totals"], group: "reports.totals")
-}
-
 extension LineageUser {
     fileprivate init(_ seen: SeenLink) {
         let edge = seen.edge
@@ -132,24 +105,6 @@ extension LineageUser {
             lastSeen: Moment(edge.lastSeen), groups: edge.direction == .read ? edge.groups : nil,
             group: edge.groups.count == 1 ? edge.groups[0] : nil)
     }
-}
-
-private struct LineageGraphBody: APIBody {
-    var nodes: [LineageNode]
-    var edges: [LineageArrow]
-    var isTruncated: Bool
-    static let example = LineageGraphBody(nodes: [.example], edges: [.example], isTruncated: false)
-}
-
-private struct LineageNode: APIBody {
-    enum Kind: String, Codable, Choice { case topic, application }
-
-    var id: String
-    var kind: Kind
-    var name, tenant: String
-    /// The number of edges from the topic in the middle; negative upstream.
-    var distance: Int
-    static let example = LineageNode(.user("reports.daily"), tenant: "reports", distance: 1)
 }
 
 extension LineageNode {
@@ -162,18 +117,6 @@ extension LineageNode {
         let tenant = if case .topic = seen.link.far { seen.topicTenant } else { seen.userTenant }
         self.init(seen.link.far, tenant: tenant, distance: seen.link.distance)
     }
-}
-
-/// Points the way that the data goes.
-private struct LineageArrow: APIBody {
-    var from, to: String
-    var groups: [String]
-    /// Absent if the caller may not see them.
-    var bytes, records: Int64?
-    var lastSeen: Moment
-    static let example = LineageArrow(
-        from: "topic:payments.orders", to: "application:reports.daily", groups: ["reports.totals"], bytes: 1_048_576,
-        records: 4_096, lastSeen: .example)
 }
 
 extension LineageArrow {
@@ -205,21 +148,6 @@ extension LineageEdge {
     var application: String { LineageGraph.Node.user(principal).name }
 }
 
-// MARK: Impact
-
-private struct ImpactBody: APIBody {
-    var topic: String
-    var producers: [LineageUser]
-    var consumers: [AffectedConsumer]
-    var topics: [AffectedTopic]
-    var tenants: [AffectedTenant]
-    var isTruncated: Bool
-    static let example = ImpactBody(
-        topic: "payments.orders", producers: [.example], consumers: [.example], topics: [.example],
-        tenants: [.example], isTruncated: false)
-    static let schemaName = "Impact"
-}
-
 extension ImpactBody {
     fileprivate init(_ impact: TopicImpact, of topic: String) {
         self.init(
@@ -237,30 +165,4 @@ extension ImpactBody {
             tenants: impact.tenants.map { AffectedTenant(name: $0.name, contact: $0.contact) },
             isTruncated: impact.isTruncated)
     }
-}
-
-private struct AffectedConsumer: APIBody {
-    var application, tenant: String
-    /// The topic through which the data reaches it.
-    var reads: String
-    var groups: [String]
-    /// 1 for a direct consumer.
-    var hops: Int
-    var lastSeen: Moment
-    static let example = AffectedConsumer(
-        application: "reports.daily", tenant: "reports", reads: "payments.orders", groups: ["reports.totals"], hops: 1,
-        lastSeen: .example)
-}
-
-private struct AffectedTopic: APIBody {
-    var name, tenant, writtenBy: String
-    var hops: Int
-    var lastSeen: Moment
-    static let example = AffectedTopic(
-        name: "reports.totals", tenant: "reports", writtenBy: "reports.daily", hops: 1, lastSeen: .example)
-}
-
-private struct AffectedTenant: APIBody {
-    var name, contact: String
-    static let example = AffectedTenant(name: "reports", contact: "#reports")
 }

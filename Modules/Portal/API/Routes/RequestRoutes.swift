@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var requestRoutes: [Route] {
         [
             Route(
@@ -52,65 +53,8 @@ extension PortalAPI {
     }
 }
 
-private struct AccessWish: APIBody {
-    /// `tenant.name`.
-    var application: String
-    var operation: TopicAccess.Operation
-    /// Shown to the people who decide on the request.
-    var purpose: String
-    /// nil: until it is revoked.
-    var expires: Moment?
-    static let example = AccessWish(
-        application: "reports.daily", operation: .read, purpose: "Reports of the day's sales",
-        expires: Moment("2099-12-31"))
-    static let rules: [String: JSONValue] = ["purpose": ["minLength": 1, "maxLength": 1_000]]
-}
-
-private struct Decision: APIBody {
-    var reason: String?
-    static let example = Decision(reason: "Agreed with Ann")
-    static let rules: [String: JSONValue] = ["reason": .text(1_000)]
-}
-
-private struct RequestState: APIBody {
-    var request: String
-    var state: ApprovalRequest.State
-    static let example = RequestState(request: "fJ2bx7Kq", state: .open)
-}
-
 extension RequestState {
     fileprivate init(_ request: ApprovalRequest) { self.init(request: request.id, state: request.state) }
-}
-
-extension ApprovalRequest.State: Choice {}
-
-private struct RequestView: APIBody {
-    var id: String
-    /// The same as `id`, under the name that the response to creating a request uses.
-    var request: String
-    var environment: String
-    var state: ApprovalRequest.State
-    var topic: String
-    /// The application that is to get access; absent in a request for a topic.
-    var application: String?
-    var operation: TopicAccess.Operation?
-    var expires: Moment?
-    /// Rules that the new topic would break.
-    var violations: [String]?
-    var tenant, purpose, createdBy: String
-    var createdAt: Moment
-    /// Whether the request waits for the caller's decision.
-    var awaitsMe: Bool
-    var decidedBy: String?
-    var decidedAt: Moment?
-    var reason: String?
-    static let example = RequestView(
-        id: "fJ2bx7Kq", request: "fJ2bx7Kq", environment: "production", state: .open, topic: "payments.orders",
-        application: "reports.daily",
-        operation: .read, expires: .example, violations: ["has to be at most 12"], tenant: "reports",
-        purpose: "Reports of the day's sales", createdBy: "ann@example.com", createdAt: .example, awaitsMe: false,
-        decidedBy: "bob@example.com", decidedAt: .example, reason: "Agreed with Ann")
-    static let schemaName = "Request"
 }
 
 extension RequestView {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var retirementRoutes: [Route] {
         [
             Route(
@@ -91,28 +92,6 @@ extension Parameter {
         name: "seconds", meaning: "Added to `days`", schema: ["type": "integer", "minimum": 0, "maximum": 86_400])
 }
 
-extension IdleThing.Kind: Choice {}
-extension Retirement.Step: Choice {}
-
-private struct IdleItem: APIBody {
-    var kind: IdleThing.Kind
-    var name, tenant: String
-    /// Absent if it was never seen in use.
-    var lastUsed: Moment?
-    var idleSince: Moment
-    var idleSeconds: Int64
-    var evidence: String
-    /// Removes it. Absent for a topic, which is retired instead.
-    var command: String?
-    /// Present for a topic that is being retired.
-    var step: Retirement.Step?
-    static let example = IdleItem(
-        kind: .group, name: "reports.totals", tenant: "reports", lastUsed: .example, idleSince: .example,
-        idleSeconds: 2_592_000, evidence: "In this time it committed no offset. It has no members.",
-        command: "myelin group delete reports.totals", step: .asked)
-    static let schemaName = "IdleThing"
-}
-
 extension IdleItem {
     fileprivate init(_ thing: IdleThing) {
         self.init(
@@ -120,67 +99,6 @@ extension IdleItem {
             idleSince: Moment(thing.idleTime.lowerBound), idleSeconds: thing.idleSeconds, evidence: thing.evidence,
             command: thing.command, step: thing.step)
     }
-}
-
-/// How long each step lasts. Absent members take their defaults, which the example shows.
-private struct NewRetirement: APIBody {
-    var askedSeconds, readOnlySeconds, hiddenSeconds, archiveSeconds: Int64?
-    static let example = NewRetirement(Retirement.Schedule())
-    static let rules = Dictionary(
-        uniqueKeysWithValues: ["askedSeconds", "readOnlySeconds", "hiddenSeconds", "archiveSeconds"].map {
-            ($0, JSONValue.positive.adding(["maximum": JSONValue(Retirement.Schedule.secondsMax)]))
-        })
-
-    init(_ schedule: Retirement.Schedule) {
-        (askedSeconds, readOnlySeconds) = (schedule.askedSeconds, schedule.readOnlySeconds)
-        (hiddenSeconds, archiveSeconds) = (schedule.hiddenSeconds, schedule.archiveSeconds)
-    }
-
-    var schedule: Retirement.Schedule {
-        var schedule = Retirement.Schedule()
-        schedule.askedSeconds = askedSeconds ?? schedule.askedSeconds
-        schedule.readOnlySeconds = readOnlySeconds ?? schedule.readOnlySeconds
-        schedule.hiddenSeconds = hiddenSeconds ?? schedule.hiddenSeconds
-        schedule.archiveSeconds = archiveSeconds ?? schedule.archiveSeconds
-        return schedule
-    }
-}
-
-private struct LatestRetirement: APIBody {
-    /// Absent if the topic has none.
-    var retirement: RetirementItem?
-    static let example = LatestRetirement(retirement: .example)
-}
-
-private struct RetirementItem: APIBody {
-    var id, topic, tenant, environment: String
-    var step: Retirement.Step
-    /// The step and what follows it, for people.
-    var summary: String
-    /// `ready` when the step is in force in the cluster.
-    var state: ProvisioningState
-    var stepBegan: Moment
-    /// After a deletion, this is when the archive is deleted too.
-    var stepEnds: Moment?
-    var schedule: Retirement.Schedule
-    /// False where refusals cannot be seen. The read-only and hidden steps then only watch.
-    var deniesAccess: Bool
-    /// Why the topic was kept.
-    var reason: String?
-    /// The topic that holds the archive, once it is complete.
-    var archive: String?
-    var archivedRecords: Int64?
-    /// Why the step's work has failed so far.
-    var trouble: String?
-    var createdBy: String
-    var createdAt: Moment
-    static let example = RetirementItem(
-        id: "fJ2bx7Kq", topic: "payments.orders", tenant: "payments", environment: "production", step: .restored,
-        summary: "Topic 'payments.orders' was restored from its archive.", state: .ready, stepBegan: .example,
-        stepEnds: .example, schedule: Retirement.Schedule(), deniesAccess: true, reason: "'reports.monthly' read it",
-        archive: "_archive.fJ2bx7Kq", archivedRecords: 4_096, trouble: "the cluster does not answer",
-        createdBy: "ann@example.com", createdAt: .example)
-    static let schemaName = "Retirement"
 }
 
 extension RetirementItem {

@@ -1,25 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Primitives
 internal import SchemaRegistry
 
-extension CompatibilityLevel: Choice, Codable {}
-extension SchemaFormat: Choice, Codable {}
-extension SchemaValidation: Choice {}
-extension RecordPart: Choice {}
-
-private let exampleSchema = #"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}"#
-private let exampleDiff = "@@ -6,1 +6,1 @@\n-      \"type\": \"int\"\n+      \"type\": \"long\"\n"
-
-// MARK: Requests
-
-struct SchemaProposal: APIBody {
-    /// nil means Avro, as in the registry's own API.
-    var format: SchemaFormat?
-    var schema: String
-    var references: [ReferenceBody]?
-    static let example = SchemaProposal(format: .avro, schema: exampleSchema, references: [.example])
-
+extension SchemaProposal {
     var definition: SchemaDefinition {
         SchemaDefinition(
             format ?? .avro, typed: schema,
@@ -27,39 +12,6 @@ struct SchemaProposal: APIBody {
                 SchemaReference(name: $0.name, subject: $0.subject, version: $0.version)
             })
     }
-}
-
-struct ReferenceBody: APIBody {
-    var name, subject: String
-    var version: Int32
-    static let example = ReferenceBody(name: "payments.Money", subject: "payments.money", version: 1)
-}
-
-/// Absent members are left unchanged.
-struct SchemaRules: APIBody {
-    var level: CompatibilityLevel?
-    var validation: SchemaValidation?
-    var deadLetterTopic: String?
-    static let example = SchemaRules(level: .full, validation: .payload, deadLetterTopic: "payments.orders-invalid")
-}
-
-// MARK: Responses
-
-struct SubjectBody: APIBody {
-    var subject: String
-    var level: CompatibilityLevel
-    /// Absent while the cluster does not report the topic's settings.
-    var validation: SchemaValidation?
-    var deadLetterTopic: String?
-    /// Absent if there is no schema.
-    var latest: VersionBody?
-    var versionCount: Int
-    /// The most recent ones, newest first.
-    var versions: [VersionItem]
-    static let example = SubjectBody(
-        subject: "payments.orders-value", level: .backward, validation: .payload,
-        deadLetterTopic: "payments.orders-invalid", latest: .example, versionCount: 1, versions: [.example])
-    static let schemaName = "Subject"
 }
 
 extension SubjectBody {
@@ -73,31 +25,12 @@ extension SubjectBody {
     }
 }
 
-struct VersionItem: APIBody {
-    var version, id: Int32
-    var format: SchemaFormat
-    var registeredAt: Moment?
-    static let example = VersionItem(version: 1, id: 17, format: .avro, registeredAt: .example)
-    static let schemaName = "SchemaVersionItem"
-}
-
 extension VersionItem {
     init(_ version: SchemaVersion) {
         self.init(
             version: version.number, id: version.id.rawValue, format: version.definition.format,
             registeredAt: version.timestamp == .none ? nil : Moment(version.timestamp))
     }
-}
-
-struct VersionBody: APIBody {
-    var version, id: Int32
-    var format: SchemaFormat
-    var registeredAt: Moment?
-    var schema: String
-    var references: [ReferenceBody]
-    static let example = VersionBody(
-        version: 1, id: 17, format: .avro, registeredAt: .example, schema: exampleSchema, references: [.example])
-    static let schemaName = "SchemaVersion"
 }
 
 extension VersionBody {
@@ -112,35 +45,9 @@ extension VersionBody {
     }
 }
 
-struct DiffBody: APIBody {
-    /// Absent if `to` is the first version.
-    var from: Int32?
-    var to: Int32
-    var diff: String
-    static let example = DiffBody(from: 1, to: 2, diff: exampleDiff)
-    static let schemaName = "SchemaDiff"
-}
-
 extension SchemaDiff {
     /// The hunks as a unified diff writes them; empty without changes.
     var hunkText: String { hunks().flatMap { [$0.header] + $0.lines.map(\.markedText) }.map { "\($0)\n" }.joined() }
-}
-
-struct CheckBody: APIBody {
-    var isAllowed: Bool
-    var level: CompatibilityLevel
-    /// Why the level forbids the schema, and the version that it conflicts with.
-    var objections: [ReasonBody]
-    var conflictingVersion: Int32?
-    /// The version that has this schema already.
-    var existingVersion: Int32?
-    var diff: String
-    /// Absent if the change breaks no reader, or no writer.
-    var breaksReaders, breaksWriters: BreakageBody?
-    static let example = CheckBody(
-        isAllowed: false, level: .full, objections: [.example], conflictingVersion: 1, existingVersion: 1,
-        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example)
-    static let schemaName = "SchemaCheck"
 }
 
 extension CheckBody {
@@ -154,18 +61,6 @@ extension CheckBody {
     }
 }
 
-struct BreakageBody: APIBody {
-    struct Application: APIBody {
-        var name, tenant, contact: String
-        static let example = Application(name: "reports.daily", tenant: "reports", contact: "#reports")
-    }
-
-    var reasons: [ReasonBody]
-    var applications: [Application]
-    var groups: [String]
-    static let example = BreakageBody(reasons: [.example], applications: [.example], groups: ["reports.nightly"])
-}
-
 extension BreakageBody {
     fileprivate init(_ breakage: SchemaCheck.Breakage) {
         self.init(
@@ -174,12 +69,6 @@ extension BreakageBody {
                 Application(name: $0.application, tenant: $0.tenant, contact: $0.contact)
             }, groups: breakage.groups)
     }
-}
-
-struct ReasonBody: APIBody {
-    var kind, path, message: String
-    static let example = ReasonBody(
-        kind: "TYPE_MISMATCH", path: "/fields/0/type", message: "A reader of int cannot read long.")
 }
 
 extension ReasonBody {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Primitives
 internal import SchemaRegistry
 internal import Tenancy
 
-extension PortalAPI {
+extension APIServer {
     var schemaRoutes: [Route] {
         [
             Route(

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var tenantRoutes: [Route] {
         [
             Route(.post, "tenants", "Make a tenant, and be its administrator", .account, use: createTenant),
@@ -101,31 +102,6 @@ extension PortalAPI {
     }
 }
 
-private struct NewTenant: APIBody {
-    var name: String
-    var costCentre, contact: String?
-    static let example = NewTenant(name: "payments", costCentre: "4711", contact: "#payments")
-    static let rules: [String: JSONValue] = ["name": .name, "costCentre": .text(100), "contact": .text(200)]
-}
-
-private struct TenantEdit: APIBody {
-    var costCentre, contact: String?
-    static let example = TenantEdit(costCentre: "4711", contact: "#payments")
-    static let rules: [String: JSONValue] = ["costCentre": .text(100), "contact": .text(200)]
-}
-
-private struct TenantView: APIBody {
-    var name, costCentre, contact, createdBy: String
-    var createdAt: Moment
-    var quota: Quota?
-    /// A cap on both rates, on top of the quota.
-    var slowedToBytesPerSecond: Int64?
-    static let example = TenantView(
-        name: "payments", costCentre: "4711", contact: "#payments", createdBy: "ann@example.com", createdAt: .example,
-        quota: .example, slowedToBytesPerSecond: 1_048_576)
-    static let schemaName = "Tenant"
-}
-
 extension TenantView {
     fileprivate init(_ tenant: Tenant) {
         self.init(
@@ -137,48 +113,4 @@ extension TenantView {
                     partitions: $0.partitions)
             }, slowedToBytesPerSecond: tenant.slowedTo)
     }
-}
-
-/// What a tenant may use in each cluster, on all brokers together. An absent member is unlimited.
-private struct Quota: APIBody {
-    var producedBytesPerSecond, consumedBytesPerSecond, storedBytes, partitions: Int64?
-    static let example = Quota(
-        producedBytesPerSecond: 10_485_760, consumedBytesPerSecond: 20_971_520, storedBytes: 107_374_182_400,
-        partitions: 100)
-    static let rules: [String: JSONValue] = [
-        "producedBytesPerSecond": .positive, "consumedBytesPerSecond": .positive, "storedBytes": .positive,
-        "partitions": .positive,
-    ]
-}
-
-private struct MemberView: APIBody {
-    var email: String
-    var role: TenantRole
-    static let example = MemberView(email: "ann@example.com", role: .admin)
-    static let schemaName = "Member"
-}
-
-private struct RoleChange: APIBody {
-    var role: TenantRole
-    static let example = RoleChange(role: .developer)
-}
-
-extension TenantRole: Choice {}
-
-private struct NewWebhook: APIBody {
-    var url: String
-    static let example = NewWebhook(url: "https://example.com/hooks")
-    static let rules: [String: JSONValue] = ["url": ["pattern": "^https?://", "maxLength": 1_000]]
-}
-
-private struct WebhookView: APIBody {
-    var id, url: String
-    static let example = WebhookView(id: "fJ2bx7Kq", url: "https://example.com/hooks")
-    static let schemaName = "Webhook"
-}
-
-/// Only this response contains the secret that signs the messages.
-private struct CreatedWebhook: APIBody {
-    var id, url, secret: String
-    static let example = CreatedWebhook(id: "fJ2bx7Kq", url: "https://example.com/hooks", secret: "x7Kq…")
 }

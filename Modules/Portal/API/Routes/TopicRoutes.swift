@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import PortalAPI
 internal import Tenancy
 internal import Text
 
-extension PortalAPI {
+extension APIServer {
     var topicRoutes: [Route] {
         [
             Route(
@@ -107,23 +108,7 @@ extension PortalAPI {
     }
 }
 
-private struct NewTopic: APIBody {
-    /// The tenant's prefix is optional.
-    var name: String
-    /// nil takes the cluster's default.
-    var partitions: Int32?
-    var settings: [String: SettingText]?
-    var description: String?
-    var classification: OwnedTopic.Classification?
-    var environment: String?
-    static let example = NewTopic(
-        name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
-        classification: .internal, environment: "production")
-    static let rules: [String: JSONValue] = [
-        "name": ["pattern": "^[a-z][a-z0-9.-]{0,119}[a-z0-9]$"], "description": .text(1_000),
-        "partitions": ["minimum": 1, "maximum": 10_000],
-    ]
-
+extension NewTopic {
     var plan: TopicPlan {
         var plan = TopicPlan(name: name)
         plan.partitionCount = partitions ?? 0
@@ -134,38 +119,8 @@ private struct NewTopic: APIBody {
     }
 }
 
-extension OwnedTopic.Classification: Choice {}
-
-private struct CreatedTopic: APIBody {
-    var name: String
-    var state: ProvisioningState
-    static let example = CreatedTopic(name: "payments.orders", state: .ready)
-}
-
 extension CreatedTopic {
     fileprivate init(_ topic: OwnedTopic) { self.init(name: topic.name, state: topic.state) }
-}
-
-/// The platform's administrators decide on the request.
-private struct AskedTopic: APIBody {
-    var request: String
-    static let example = AskedTopic(request: "fJ2bx7Kq")
-}
-
-private struct TopicCheck: APIBody {
-    /// Empty if the request breaks no rule.
-    var violations: [ViolationView]
-    static let example = TopicCheck(violations: [.example])
-}
-
-private struct ViolationView: APIBody {
-    var field, rule: String
-    var validValue: String
-    /// Whether the platform's administrators may make an exception.
-    var isNegotiable: Bool
-    static let example = ViolationView(
-        field: "partitions", rule: "has to be at most 12", validValue: "12", isNegotiable: true)
-    static let schemaName = "Violation"
 }
 
 extension ViolationView {
@@ -176,23 +131,7 @@ extension ViolationView {
     }
 }
 
-/// Absent members are left unchanged.
-private struct TopicChange: APIBody {
-    var description: String?
-    var classification: OwnedTopic.Classification?
-    /// Members of JSON records whose values the portal hides.
-    var maskedFields: [String]?
-    /// Must be higher than the current count.
-    var partitions: Int32?
-    /// Only those to change; an empty value takes the cluster's default.
-    var settings: [String: SettingText]?
-    static let example = TopicChange(
-        description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
-        settings: ["retention.ms": "86400000"])
-    static let rules: [String: JSONValue] = [
-        "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
-    ]
-
+extension TopicChange {
     var edit: TopicEdit {
         var edit = TopicEdit()
         (edit.description, edit.classification, edit.maskedFields) = (description, classification, maskedFields)
@@ -201,46 +140,12 @@ private struct TopicChange: APIBody {
     }
 }
 
-private struct Adoption: APIBody {
-    var tenant: String
-    static let example = Adoption(tenant: "payments")
-}
-
-private struct TopicItem: APIBody {
-    var name, tenant, owner, description: String
-    var classification: OwnedTopic.Classification
-    var environment: String
-    var state: ProvisioningState
-    static let example = TopicItem(
-        name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
-        classification: .internal, environment: "production", state: .ready)
-    static let schemaName = "Topic"
-}
-
 extension TopicItem {
     fileprivate init(_ topic: OwnedTopic) {
         self.init(
             name: topic.name, tenant: topic.tenant, owner: topic.tenant, description: topic.description,
             classification: topic.classification, environment: topic.environment, state: topic.state)
     }
-}
-
-private struct TopicDetails: APIBody {
-    var name, tenant, owner, contact, description: String
-    var classification: OwnedTopic.Classification
-    var maskedFields: [String]
-    var environment: String
-    var state: ProvisioningState
-    /// The caller's role in the owning tenant; absent if the caller is not a member.
-    var role: TenantRole?
-    /// The topic's state in the cluster; absent while the cluster does not answer.
-    var live: LiveView?
-    /// The access granted to other tenants. Empty unless the caller is a member of the owner.
-    var access: [AccessView]
-    static let example = TopicDetails(
-        name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
-        description: "Orders as they come in", classification: .internal, maskedFields: ["email"],
-        environment: "production", state: .ready, role: .developer, live: .example, access: [.example])
 }
 
 extension TopicDetails {
@@ -254,19 +159,6 @@ extension TopicDetails {
     }
 }
 
-private struct LiveView: APIBody {
-    var partitions, replicationFactor: Int
-    var sizeBytes: Int64
-    /// Only the settings that the topic overrides.
-    var settings: [String: String]
-    /// Absent: records stay for ever.
-    var retentionMilliseconds: Int64?
-    var groups: [GroupView]
-    static let example = LiveView(
-        partitions: 6, replicationFactor: 3, sizeBytes: 1_048_576, settings: ["retention.ms": "604800000"],
-        retentionMilliseconds: 604_800_000, groups: [.example])
-}
-
 extension LiveView {
     fileprivate init(_ live: LiveTopic) {
         self.init(
@@ -274,13 +166,6 @@ extension LiveView {
             settings: live.settings.filter { live.ownSettings.contains($0.key) },
             retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init))
     }
-}
-
-/// A consumer group that reads the topic.
-private struct GroupView: APIBody {
-    var group, state: String
-    var recordLag, timeLagMilliseconds: Int64?
-    static let example = GroupView(group: "payments.reports", state: "Stable", recordLag: 12, timeLagMilliseconds: 800)
 }
 
 extension GroupView {
@@ -291,34 +176,12 @@ extension GroupView {
     }
 }
 
-private struct AccessView: APIBody {
-    var application: String
-    var operation: TopicAccess.Operation
-    /// The id of the request that granted the access. Revoking that request ends the access.
-    var request: String
-    var expires: Moment?
-    static let example = AccessView(
-        application: "reports.daily", operation: .read, request: "fJ2bx7Kq", expires: .example)
-}
-
 extension AccessView {
     fileprivate init(_ access: TopicAccess) {
         self.init(
             application: access.application, operation: access.operation, request: access.request,
             expires: access.expiresAt.map(Moment.init))
     }
-}
-
-extension TopicAccess.Operation: Choice {}
-
-private struct RecordView: APIBody {
-    var partition: Int32
-    var offset: Int64
-    var timestamp: Moment
-    var key, value: String?
-    static let example = RecordView(
-        partition: 0, offset: 41, timestamp: .example, key: "4711", value: #"{"amount": 12, "email": "•••"}"#)
-    static let schemaName = "Record"
 }
 
 extension RecordView {

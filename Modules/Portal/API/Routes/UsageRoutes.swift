@@ -4,10 +4,11 @@ internal import Governance
 internal import HTTPTypes
 internal import Ledger
 internal import Metering
+internal import PortalAPI
 internal import Text
 internal import Usage
 
-extension PortalAPI {
+extension APIServer {
     /// A page has room for one item for each topic of a large cluster.
     private static let usageCountMax = 10_000
 
@@ -99,9 +100,6 @@ extension PortalAPI {
     }
 }
 
-private enum UsageSplit: String, Choice { case topic, day }
-private enum UsageScope: String, Choice { case own, others }
-
 extension Parameter {
     fileprivate static let month = Parameter(name: "month", meaning: "Such as 2027-12; absent: the running month")
     fileprivate static let usageSplit = Parameter(
@@ -110,135 +108,15 @@ extension Parameter {
         "include", UsageScope.self, meaning: "`others` adds what other tenants did with this tenant's topics")
 }
 
-private struct UsageView: APIBody {
-    var from, to: Day
-    var items: [UsageItem]
-    /// Of all pages.
-    var total: UsageTotal
-    var warnings: [String]
-    var next: String?
-    static let example = UsageView(
-        from: .example, to: .example, items: [.example], total: UsageTotal(Consumption()), warnings: .exampleWarnings,
-        next: "10000")
-    static let schemaName = "Usage"
-}
-
-private struct UsageTotal: Codable {
-    var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
-    var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
-    var partitionHours: Double
-
-    init(_ use: Consumption) {
-        (bytesIn, recordsIn, requestsIn) = (use.written.byteCount, use.written.recordCount, use.written.requestCount)
-        (bytesOut, recordsOut, requestsOut) = (use.read.byteCount, use.read.recordCount, use.read.requestCount)
-        (replicatedBytes, crossRackBytes) = (use.replicatedByteCount, use.crossRackByteCount)
-        (storedByteHours, partitionSeconds) = (use.storedByteHours, use.partitionSeconds)
-        partitionHours = Double(use.partitionSeconds) / 3_600
-    }
-}
-
-private struct UsageItem: Codable {
-    var day: Day?
-    var environment, topic, application, owner, payer: String
-    var groups: [String]
-    var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
-    var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
-    var partitionHours: Double
-
-    init(_ item: UsageSummary.Item) {
+extension UsageItem {
+    fileprivate init(_ item: UsageSummary.Item) {
         let (key, total) = (item.key, UsageTotal(item.use))
-        (day, environment, topic, application) = (key.day, key.environment, key.topic, key.application)
-        (owner, payer, groups) = (key.owner, key.payer, item.groups)
-        (bytesIn, recordsIn, requestsIn) = (total.bytesIn, total.recordsIn, total.requestsIn)
-        (bytesOut, recordsOut, requestsOut) = (total.bytesOut, total.recordsOut, total.requestsOut)
-        (replicatedBytes, crossRackBytes) = (total.replicatedBytes, total.crossRackBytes)
-        (storedByteHours, partitionSeconds) = (total.storedByteHours, total.partitionSeconds)
-        partitionHours = total.partitionHours
+        self.init(
+            day: key.day, environment: key.environment, topic: key.topic, application: key.application,
+            owner: key.owner, payer: key.payer, groups: item.groups, bytesIn: total.bytesIn, bytesOut: total.bytesOut,
+            recordsIn: total.recordsIn, recordsOut: total.recordsOut, requestsIn: total.requestsIn,
+            requestsOut: total.requestsOut, replicatedBytes: total.replicatedBytes,
+            crossRackBytes: total.crossRackBytes, storedByteHours: total.storedByteHours,
+            partitionSeconds: total.partitionSeconds, partitionHours: total.partitionHours)
     }
-
-    static let example = UsageItem(
-        UsageSummary.Item(
-            key: .init(
-                day: .example, environment: "production", topic: "payments.orders", application: "payments.billing",
-                owner: "payments", payer: "payments"), use: Consumption(), groups: ["payments.invoices"]))
 }
-
-private struct CostsView: APIBody {
-    struct DayCost: Codable {
-        var day: Day
-        var amount: Int64
-    }
-
-    struct Mover: Codable {
-        var environment, topic: String
-        var amount, previousAmount, change: Int64
-    }
-
-    var from, to: Day
-    var currency: Currency
-    var minorDigits: Int
-    var sum, previousSum: Int64
-    var days: [DayCost]
-    var movers: [Mover]
-    static let example = CostsView(
-        from: .example, to: .example, currency: .dollar, minorDigits: 2, sum: 1_250, previousSum: 1_000,
-        days: [DayCost(day: .example, amount: 1_250)],
-        movers: [
-            Mover(
-                environment: "production", topic: "payments.orders", amount: 1_250, previousAmount: 1_000, change: 250)
-        ])
-    static let schemaName = "Costs"
-}
-
-private struct TopicCosts: APIBody {
-    struct User: Codable {
-        var application, payer: String
-        var bytesIn, bytesOut, amount: Int64
-    }
-
-    var topic: String
-    var month: Month
-    var state: MonthState
-    var currency: Currency
-    var minorDigits: Int
-    var sum, credit: Int64
-    var meters: [ShareView]
-    var users: [User]
-    var warnings: [String]
-    static let example = TopicCosts(
-        topic: "payments.orders", month: .example, state: .open, currency: .dollar, minorDigits: 2, sum: 4, credit: -1,
-        meters: [ShareView(name: "bytesOut", amount: 4)],
-        users: [User(application: "reports.daily", payer: "reports", bytesIn: 0, bytesOut: 1 << 30, amount: 4)],
-        warnings: .exampleWarnings)
-}
-
-private struct NewBudget: APIBody {
-    var amount: Int64
-    var warningPercent: Int?
-    var slowToBytesPerSecond: Int64?
-    static let example = NewBudget(amount: 50_000, warningPercent: 80, slowToBytesPerSecond: 1_048_576)
-    static let rules: [String: JSONValue] = [
-        "amount": .positive, "warningPercent": ["minimum": 1, "maximum": 100],
-        "slowToBytesPerSecond": ["minimum": 1_024],
-    ]
-}
-
-/// The optional members are absent if the tenant has no budget.
-private struct BudgetView: APIBody {
-    var tenant: String
-    var month: Month
-    var currency: Currency
-    var minorDigits: Int
-    var spent, forecast: Int64
-    var isSlowed: Bool
-    var amount: Int64?
-    var warningPercent: Int?
-    var slowToBytesPerSecond: Int64?
-    var state: Budget.Level?
-    static let example = BudgetView(
-        tenant: "payments", month: .example, currency: .dollar, minorDigits: 2, spent: 41_000, forecast: 52_000,
-        isSlowed: false, amount: 50_000, warningPercent: 80, slowToBytesPerSecond: 1_048_576, state: .warning)
-    static let schemaName = "Budget"
-}
-
-extension Budget.Level: Choice {}

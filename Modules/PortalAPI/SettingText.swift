@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The value of a topic setting. Kafka's values are strings, but clients may also send JSON numbers and booleans.
-struct SettingText: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
-    let text: String
+package struct SettingText: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
+    package let text: String
 
-    init(stringLiteral text: String) { self.text = text }
+    package init(_ text: String) { self.text = text }
+    package init(stringLiteral text: String) { self.text = text }
 
-    init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let value = try decoder.singleValueContainer()
         if let number = try? value.decode(Int64.self) {
             text = "\(number)"
@@ -19,7 +20,7 @@ struct SettingText: Codable, Hashable, Sendable, ExpressibleByStringLiteral {
         }
     }
 
-    func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var value = encoder.singleValueContainer()
         try value.encode(text)
     }

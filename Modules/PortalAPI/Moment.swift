@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import Primitives
+package import Primitives
+internal import Usage
 
 /// A point in time in ISO 8601: `2027-12-31`, `2027-12-31T18:00` or `2027-12-31T18:00:00+01:00`. A date alone means the
 /// end of that day, and a time without a zone is UTC.
-struct Moment: Codable, Hashable, Sendable {
-    let timestamp: Timestamp
+package struct Moment: Codable, Hashable, Sendable {
+    package let timestamp: Timestamp
 
-    init(_ timestamp: Timestamp) { self.timestamp = timestamp }
+    package init(_ timestamp: Timestamp) { self.timestamp = timestamp }
 
     /// nil if the text is not a valid date.
-    init?(_ text: String) {
+    package init?(_ text: String) {
         let parts = text.split(maxSplits: 1) { "Tt ".contains($0) }
         // February the 30th would be read as a day in March.
         guard let day = parts.first, day.count == 10, let start = try? Date("\(day)T00:00:00Z", strategy: .iso8601),
@@ -27,7 +28,7 @@ struct Moment: Codable, Hashable, Sendable {
         timestamp = Timestamp(Int64(date.timeIntervalSince1970 * 1_000))
     }
 
-    init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         guard let moment = Moment(try container.decode(String.self)) else {
             throw DecodingError.dataCorruptedError(in: container, debugDescription: "is not a date")
@@ -35,14 +36,22 @@ struct Moment: Codable, Hashable, Sendable {
         self = moment
     }
 
-    func encode(to encoder: any Encoder) throws {
+    package func encode(to encoder: any Encoder) throws {
         var container = encoder.singleValueContainer()
         try container.encode(text)
     }
 
-    var text: String { Date(timeIntervalSince1970: Double(timestamp.rawValue) / 1_000).formatted(.iso8601) }
+    package var text: String { Date(timeIntervalSince1970: Double(timestamp.rawValue) / 1_000).formatted(.iso8601) }
 }
 
 extension Moment {
     static let example = Moment(Timestamp(1_830_211_200_000))
+}
+
+extension Day {
+    static let example = Day(Moment.example.timestamp)
+}
+
+extension Month {
+    static let example = Day.example.month
 }

@@ -4,11 +4,12 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 internal import NIOCore
+internal import PortalAPI
 internal import SchemaRegistry
 internal import Tenancy
 
 /// The API for programs, under `/api/v1`.
-struct PortalAPI: Sendable {
+struct APIServer: Sendable {
     static let prefix = "/api/v1/"
 
     let service: PortalService
@@ -69,7 +70,7 @@ struct PortalAPI: Sendable {
         }
         throw Problem(
             .unauthorized,
-            "this needs a token that holds: 'Authorization: Bearer TOKEN'; POST \(Self.prefix)tokens gives one",
+            "this needs a valid token: 'Authorization: Bearer TOKEN'; POST \(Self.prefix)tokens gives one",
             headers: ["www-authenticate": "Bearer"])
     }
 }
@@ -104,7 +105,7 @@ private struct APIProblems: RouterMiddleware {
             return steps.count == path.count && zip(steps, path).allSatisfy { $0 == $1 || $0.hasPrefix("{") }
         }.map(\.method.rawValue)
         guard !methods.isEmpty else {
-            return Problem(.notFound, "there is no such page: \(PortalAPI.prefix)openapi.json tells what there is")
+            return Problem(.notFound, "there is no such page: \(APIServer.prefix)openapi.json tells what there is")
         }
         let known = methods.joined(separator: ", ")
         return Problem(.methodNotAllowed, "this page knows \(known)", headers: ["allow": known])

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+package import Text
+
+package struct NewAccount: APIBody {
+    package var name, email, password: String
+
+    package init(name: String, email: String, password: String) {
+        self.name = name
+        self.email = email
+        self.password = password
+    }
+
+    package static let example = NewAccount(
+        name: "Ann Lee", email: "ann@example.com", password: "correct horse battery")
+    package static let rules: [String: JSONValue] = [
+        "name": .text(100), "email": .email, "password": ["minLength": 10, "maxLength": 1_000],
+    ]
+}
+
+package struct AccountView: APIBody {
+    package var email, name: String
+    package var isPlatformAdmin, isDisabled: Bool
+
+    package init(email: String, name: String, isPlatformAdmin: Bool, isDisabled: Bool) {
+        self.email = email
+        self.name = name
+        self.isPlatformAdmin = isPlatformAdmin
+        self.isDisabled = isDisabled
+    }
+
+    package static let example = AccountView(
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false)
+    package static let schemaName = "Account"
+}
+
+package struct AccountEdit: APIBody {
+    package var isDisabled, isPlatformAdmin: Bool?
+
+    package init(isDisabled: Bool? = nil, isPlatformAdmin: Bool? = nil) {
+        self.isDisabled = isDisabled
+        self.isPlatformAdmin = isPlatformAdmin
+    }
+
+    package static let example = AccountEdit(isDisabled: true, isPlatformAdmin: false)
+}
+
+package struct Me: APIBody {
+    package var email, name: String
+    package var isPlatformAdmin: Bool
+    package var tenants: [Membership]
+
+    package init(email: String, name: String, isPlatformAdmin: Bool, tenants: [Membership]) {
+        self.email = email
+        self.name = name
+        self.isPlatformAdmin = isPlatformAdmin
+        self.tenants = tenants
+    }
+
+    package static let example = Me(
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, tenants: [.example])
+}
+
+package struct Membership: APIBody {
+    package var tenant: String
+    package var role: TenantRole
+
+    package init(tenant: String, role: TenantRole) {
+        self.tenant = tenant
+        self.role = role
+    }
+
+    package static let example = Membership(tenant: "payments", role: .admin)
+}
+
+package struct PasswordChange: APIBody {
+    package var oldPassword, newPassword: String
+
+    package init(oldPassword: String, newPassword: String) {
+        self.oldPassword = oldPassword
+        self.newPassword = newPassword
+    }
+
+    package static let example = PasswordChange(oldPassword: "correct horse battery", newPassword: "staple of the day")
+    package static let rules: [String: JSONValue] = ["newPassword": ["minLength": 10, "maxLength": 1_000]]
+}
+
+package struct Login: APIBody {
+    package var email, password: String
+    /// What it is for.
+    package var label: String?
+    /// nil: until it is revoked.
+    package var expires: Moment?
+
+    package init(email: String, password: String, label: String? = nil, expires: Moment? = nil) {
+        self.email = email
+        self.password = password
+        self.label = label
+        self.expires = expires
+    }
+
+    package static let example = Login(
+        email: "ann@example.com", password: "correct horse battery", label: "ci", expires: Moment("2099-12-31"))
+    package static let rules: [String: JSONValue] = ["label": .text(100)]
+}
+
+package struct NewToken: APIBody {
+    package var token: String
+
+    package init(token: String) {
+        self.token = token
+    }
+
+    package static let example = NewToken(token: "myelin_fJ2b_x7Kq")
+}
+
+package struct TokenView: APIBody {
+    package var id, label: String
+    package var createdAt: Moment
+    package var expires: Moment?
+
+    package init(id: String, label: String, createdAt: Moment, expires: Moment? = nil) {
+        self.id = id
+        self.label = label
+        self.createdAt = createdAt
+        self.expires = expires
+    }
+
+    package static let example = TokenView(id: "fJ2b", label: "ci", createdAt: .example, expires: .example)
+    package static let schemaName = "Token"
+}
+
+package struct EnvironmentView: APIBody {
+    package var name: String
+
+    package init(name: String) {
+        self.name = name
+    }
+
+    package static let example = EnvironmentView(name: "production")
+    package static let schemaName = "Environment"
+}

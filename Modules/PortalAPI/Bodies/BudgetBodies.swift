@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Ledger
+package import Text
+package import Usage
+
+extension Budget.Level: Choice {}
+
+package struct NewBudget: APIBody {
+    package var amount: Int64
+    package var warningPercent: Int?
+    package var slowToBytesPerSecond: Int64?
+
+    package init(amount: Int64, warningPercent: Int? = nil, slowToBytesPerSecond: Int64? = nil) {
+        self.amount = amount
+        self.warningPercent = warningPercent
+        self.slowToBytesPerSecond = slowToBytesPerSecond
+    }
+
+    package static let example = NewBudget(amount: 50_000, warningPercent: 80, slowToBytesPerSecond: 1_048_576)
+    package static let rules: [String: JSONValue] = [
+        "amount": .positive, "warningPercent": ["minimum": 1, "maximum": 100],
+        "slowToBytesPerSecond": ["minimum": 1_024],
+    ]
+}
+
+/// The optional members are absent if the tenant has no budget.
+package struct BudgetView: APIBody {
+    package var tenant: String
+    package var month: Month
+    package var currency: Currency
+    package var minorDigits: Int
+    package var spent, forecast: Int64
+    package var isSlowed: Bool
+    package var amount: Int64?
+    package var warningPercent: Int?
+    package var slowToBytesPerSecond: Int64?
+    package var state: Budget.Level?
+
+    package init(
+        tenant: String, month: Month, currency: Currency, minorDigits: Int, spent: Int64, forecast: Int64,
+        isSlowed: Bool, amount: Int64? = nil, warningPercent: Int? = nil, slowToBytesPerSecond: Int64? = nil,
+        state: Budget.Level? = nil
+    ) {
+        self.tenant = tenant
+        self.month = month
+        self.currency = currency
+        self.minorDigits = minorDigits
+        self.spent = spent
+        self.forecast = forecast
+        self.isSlowed = isSlowed
+        self.amount = amount
+        self.warningPercent = warningPercent
+        self.slowToBytesPerSecond = slowToBytesPerSecond
+        self.state = state
+    }
+
+    package static let example = BudgetView(
+        tenant: "payments", month: .example, currency: .dollar, minorDigits: 2, spent: 41_000, forecast: 52_000,
+        isSlowed: false, amount: 50_000, warningPercent: 80, slowToBytesPerSecond: 1_048_576, state: .warning)
+    package static let schemaName = "Budget"
+}

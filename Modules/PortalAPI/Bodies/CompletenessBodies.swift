@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Usage
+
+extension Completeness.Verdict: Choice {}
+extension Completeness.Gap.Kind: Choice {}
+
+package struct TopicCompleteness: APIBody {
+    package struct Window: Codable, Sendable {
+        package var start: Moment
+        package var written, stored, lost: Int64
+        package var groups: [GroupFigures]
+
+        package init(start: Moment, written: Int64, stored: Int64, lost: Int64, groups: [GroupFigures]) {
+            self.start = start
+            self.written = written
+            self.stored = stored
+            self.lost = lost
+            self.groups = groups
+        }
+    }
+
+    package var topic: String
+    package var from, to: Moment
+    package var verdict: Completeness.Verdict
+    package var written, stored, lost: Int64
+    /// Offsets that are in no figure yet.
+    package var uncounted: Int64
+    /// False if the share of transaction markers in some offsets is an estimate.
+    package var isExact: Bool
+    package var lastWritten: Moment?
+    package var groups: [GroupFigures]
+    /// The hours in which records were written.
+    package var windows: [Window]
+    package var gaps: [GapFigures]
+    /// It includes the gaps that are not listed.
+    package var gapCount: Int
+
+    package init(
+        topic: String, from: Moment, to: Moment, verdict: Completeness.Verdict, written: Int64, stored: Int64,
+        lost: Int64, uncounted: Int64, isExact: Bool, lastWritten: Moment? = nil, groups: [GroupFigures],
+        windows: [Window], gaps: [GapFigures], gapCount: Int
+    ) {
+        self.topic = topic
+        self.from = from
+        self.to = to
+        self.verdict = verdict
+        self.written = written
+        self.stored = stored
+        self.lost = lost
+        self.uncounted = uncounted
+        self.isExact = isExact
+        self.lastWritten = lastWritten
+        self.groups = groups
+        self.windows = windows
+        self.gaps = gaps
+        self.gapCount = gapCount
+    }
+
+    package static let example = TopicCompleteness(
+        topic: "payments.orders", from: .example, to: .example, verdict: .incomplete, written: 10_000, stored: 10_000,
+        lost: 0, uncounted: 0, isExact: true, lastWritten: .example, groups: [.example],
+        windows: [Window(start: .example, written: 10_000, stored: 10_000, lost: 0, groups: [.example])],
+        gaps: [.example], gapCount: 1)
+}
+
+package struct PipelineCompleteness: APIBody {
+    package struct HopFigures: Codable, Sendable {
+        package var topic: String
+        package var verdict: Completeness.Verdict
+        package var written, stored, lost: Int64
+        package var isExact: Bool
+        /// The users that read this topic and write the next.
+        package var applications: [String]
+        /// Absent for the last topic, and if no such user is known.
+        package var reader: GroupFigures?
+        package var gaps: [GapFigures]
+
+        package init(
+            topic: String, verdict: Completeness.Verdict, written: Int64, stored: Int64, lost: Int64, isExact: Bool,
+            applications: [String], reader: GroupFigures? = nil, gaps: [GapFigures]
+        ) {
+            self.topic = topic
+            self.verdict = verdict
+            self.written = written
+            self.stored = stored
+            self.lost = lost
+            self.isExact = isExact
+            self.applications = applications
+            self.reader = reader
+            self.gaps = gaps
+        }
+    }
+
+    package var from, to: Moment
+    package var agrees: Bool
+    /// The topic of the first hop whose verdict is not `complete`.
+    package var firstDisagreement: String?
+    package var hops: [HopFigures]
+
+    package init(from: Moment, to: Moment, agrees: Bool, firstDisagreement: String? = nil, hops: [HopFigures]) {
+        self.from = from
+        self.to = to
+        self.agrees = agrees
+        self.firstDisagreement = firstDisagreement
+        self.hops = hops
+    }
+
+    package static let example = PipelineCompleteness(
+        from: .example, to: .example, agrees: false, firstDisagreement: "payments.orders",
+        hops: [
+            HopFigures(
+                topic: "payments.orders", verdict: .incomplete, written: 10_000, stored: 10_000, lost: 0, isExact: true,
+                applications: ["payments.billing"], reader: .example, gaps: [.example])
+        ])
+}
+
+package struct GroupFigures: Codable, Sendable {
+    package var group: String
+    package var read, pending, missed, unverified, beforeStart: Int64
+    /// The age of the oldest unread record now. Absent in windows, and while it is not known.
+    package var timeLagMilliseconds: Int64?
+
+    package init(
+        group: String, read: Int64, pending: Int64, missed: Int64, unverified: Int64, beforeStart: Int64,
+        timeLagMilliseconds: Int64? = nil
+    ) {
+        self.group = group
+        self.read = read
+        self.pending = pending
+        self.missed = missed
+        self.unverified = unverified
+        self.beforeStart = beforeStart
+        self.timeLagMilliseconds = timeLagMilliseconds
+    }
+
+    package static let example = GroupFigures(
+        group: "payments.billing", read: 9_999, pending: 0, missed: 1, unverified: 0, beforeStart: 0,
+        timeLagMilliseconds: 0)
+}
+
+package struct GapFigures: Codable, Sendable {
+    package var kind: Completeness.Gap.Kind
+    package var isFailure: Bool
+    /// Absent for `lost` and `uncounted`.
+    package var group: String?
+    package var partition: Int32
+    /// Both are part of the gap.
+    package var firstOffset, lastOffset: Int64
+    package var records: Int64
+
+    package init(
+        kind: Completeness.Gap.Kind, isFailure: Bool, group: String? = nil, partition: Int32, firstOffset: Int64,
+        lastOffset: Int64, records: Int64
+    ) {
+        self.kind = kind
+        self.isFailure = isFailure
+        self.group = group
+        self.partition = partition
+        self.firstOffset = firstOffset
+        self.lastOffset = lastOffset
+        self.records = records
+    }
+
+    package static let example = GapFigures(
+        kind: .skipped, isFailure: true, group: "payments.billing", partition: 0, firstOffset: 5_000,
+        lastOffset: 5_000, records: 1)
+}

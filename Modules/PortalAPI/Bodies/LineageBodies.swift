@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// MARK: Lineage
+
+package struct LineageBody: APIBody {
+    package var topic, tenant, environment: String
+    /// The first and the last day of the volumes.
+    package var from, to: String
+    package var producers, consumers: [LineageUser]
+    package var graph: LineageGraphBody
+
+    package init(
+        topic: String, tenant: String, environment: String, from: String, to: String, producers: [LineageUser],
+        consumers: [LineageUser], graph: LineageGraphBody
+    ) {
+        self.topic = topic
+        self.tenant = tenant
+        self.environment = environment
+        self.from = from
+        self.to = to
+        self.producers = producers
+        self.consumers = consumers
+        self.graph = graph
+    }
+
+    package static let example = LineageBody(
+        topic: "payments.orders", tenant: "payments", environment: "production", from: "2027-12-02", to: "2027-12-31",
+        producers: [.example], consumers: [.example], graph: .example)
+    package static let schemaName = "Lineage"
+}
+
+/// A producer or consumer of the topic.
+package struct LineageUser: APIBody {
+    package var application, principal, tenant: String
+    package var bytes, records: Int64
+    package var lastSeen: Moment
+    /// Consumers only.
+    package var groups: [String]?
+    /// Present if there is exactly one.
+    package var group: String?
+
+    package init(
+        application: String, principal: String, tenant: String, bytes: Int64, records: Int64, lastSeen: Moment,
+        groups: [String]? = nil, group: String? = nil
+    ) {
+        self.application = application
+        self.principal = principal
+        self.tenant = tenant
+        self.bytes = bytes
+        self.records = records
+        self.lastSeen = lastSeen
+        self.groups = groups
+        self.group = group
+    }
+
+    package static let example = LineageUser(
+        application: "reports.daily", principal: "User:reports.daily", tenant: "reports", bytes: 1_048_576,
+        records: 4_096, lastSeen: .example, groups: ["reports.totals"], group: "reports.totals")
+}
+
+package struct LineageGraphBody: APIBody {
+    package var nodes: [LineageNode]
+    package var edges: [LineageArrow]
+    package var isTruncated: Bool
+
+    package init(nodes: [LineageNode], edges: [LineageArrow], isTruncated: Bool) {
+        self.nodes = nodes
+        self.edges = edges
+        self.isTruncated = isTruncated
+    }
+
+    package static let example = LineageGraphBody(nodes: [.example], edges: [.example], isTruncated: false)
+}
+
+package struct LineageNode: APIBody {
+    package enum Kind: String, Codable, Choice { case topic, application }
+
+    package var id: String
+    package var kind: Kind
+    package var name, tenant: String
+    /// The number of edges from the topic in the middle; negative upstream.
+    package var distance: Int
+
+    package init(id: String, kind: Kind, name: String, tenant: String, distance: Int) {
+        self.id = id
+        self.kind = kind
+        self.name = name
+        self.tenant = tenant
+        self.distance = distance
+    }
+
+    package static let example = LineageNode(
+        id: "application:reports.daily", kind: .application, name: "reports.daily", tenant: "reports", distance: 1)
+}
+
+/// Points the way that the data goes.
+package struct LineageArrow: APIBody {
+    package var from, to: String
+    package var groups: [String]
+    /// Absent if the caller may not see them.
+    package var bytes, records: Int64?
+    package var lastSeen: Moment
+
+    package init(
+        from: String, to: String, groups: [String], bytes: Int64? = nil, records: Int64? = nil, lastSeen: Moment
+    ) {
+        self.from = from
+        self.to = to
+        self.groups = groups
+        self.bytes = bytes
+        self.records = records
+        self.lastSeen = lastSeen
+    }
+
+    package static let example = LineageArrow(
+        from: "topic:payments.orders", to: "application:reports.daily", groups: ["reports.totals"], bytes: 1_048_576,
+        records: 4_096, lastSeen: .example)
+}
+
+// MARK: Impact
+
+package struct ImpactBody: APIBody {
+    package var topic: String
+    package var producers: [LineageUser]
+    package var consumers: [AffectedConsumer]
+    package var topics: [AffectedTopic]
+    package var tenants: [AffectedTenant]
+    package var isTruncated: Bool
+
+    package init(
+        topic: String, producers: [LineageUser], consumers: [AffectedConsumer], topics: [AffectedTopic],
+        tenants: [AffectedTenant], isTruncated: Bool
+    ) {
+        self.topic = topic
+        self.producers = producers
+        self.consumers = consumers
+        self.topics = topics
+        self.tenants = tenants
+        self.isTruncated = isTruncated
+    }
+
+    package static let example = ImpactBody(
+        topic: "payments.orders", producers: [.example], consumers: [.example], topics: [.example],
+        tenants: [.example], isTruncated: false)
+    package static let schemaName = "Impact"
+}
+
+package struct AffectedConsumer: APIBody {
+    package var application, tenant: String
+    /// The topic through which the data reaches it.
+    package var reads: String
+    package var groups: [String]
+    /// 1 for a direct consumer.
+    package var hops: Int
+    package var lastSeen: Moment
+
+    package init(application: String, tenant: String, reads: String, groups: [String], hops: Int, lastSeen: Moment) {
+        self.application = application
+        self.tenant = tenant
+        self.reads = reads
+        self.groups = groups
+        self.hops = hops
+        self.lastSeen = lastSeen
+    }
+
+    package static let example = AffectedConsumer(
+        application: "reports.daily", tenant: "reports", reads: "payments.orders", groups: ["reports.totals"], hops: 1,
+        lastSeen: .example)
+}
+
+package struct AffectedTopic: APIBody {
+    package var name, tenant, writtenBy: String
+    package var hops: Int
+    package var lastSeen: Moment
+
+    package init(name: String, tenant: String, writtenBy: String, hops: Int, lastSeen: Moment) {
+        self.name = name
+        self.tenant = tenant
+        self.writtenBy = writtenBy
+        self.hops = hops
+        self.lastSeen = lastSeen
+    }
+
+    package static let example = AffectedTopic(
+        name: "reports.totals", tenant: "reports", writtenBy: "reports.daily", hops: 1, lastSeen: .example)
+}
+
+package struct AffectedTenant: APIBody {
+    package var name, contact: String
+
+    package init(name: String, contact: String) {
+        self.name = name
+        self.contact = contact
+    }
+
+    package static let example = AffectedTenant(name: "reports", contact: "#reports")
+}

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import SchemaRegistry
+
+extension CompatibilityLevel: Choice, Codable {}
+extension SchemaFormat: Choice, Codable {}
+extension RecordPart: Choice {}
+
+/// What the brokers check in one part of each record that is produced to a topic.
+package enum SchemaValidation: String, Codable, Choice {
+    case off
+    /// The record must name a schema of the topic.
+    case id
+    /// The record must also decode by that schema.
+    case payload
+}
+
+private let exampleSchema = #"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long"}]}"#
+
+private let exampleDiff = "@@ -6,1 +6,1 @@\n-      \"type\": \"int\"\n+      \"type\": \"long\"\n"
+
+// MARK: Requests
+
+package struct SchemaProposal: APIBody {
+    /// nil means Avro, as in the registry's own API.
+    package var format: SchemaFormat?
+    package var schema: String
+    package var references: [ReferenceBody]?
+
+    package init(format: SchemaFormat? = nil, schema: String, references: [ReferenceBody]? = nil) {
+        self.format = format
+        self.schema = schema
+        self.references = references
+    }
+
+    package static let example = SchemaProposal(format: .avro, schema: exampleSchema, references: [.example])
+
+}
+
+package struct ReferenceBody: APIBody {
+    package var name, subject: String
+    package var version: Int32
+
+    package init(name: String, subject: String, version: Int32) {
+        self.name = name
+        self.subject = subject
+        self.version = version
+    }
+
+    package static let example = ReferenceBody(name: "payments.Money", subject: "payments.money", version: 1)
+}
+
+/// Absent members are left unchanged.
+package struct SchemaRules: APIBody {
+    package var level: CompatibilityLevel?
+    package var validation: SchemaValidation?
+    package var deadLetterTopic: String?
+
+    package init(
+        level: CompatibilityLevel? = nil, validation: SchemaValidation? = nil, deadLetterTopic: String? = nil
+    ) {
+        self.level = level
+        self.validation = validation
+        self.deadLetterTopic = deadLetterTopic
+    }
+
+    package static let example = SchemaRules(
+        level: .full, validation: .payload, deadLetterTopic: "payments.orders-invalid")
+}
+
+// MARK: Responses
+
+package struct SubjectBody: APIBody {
+    package var subject: String
+    package var level: CompatibilityLevel
+    /// Absent while the cluster does not report the topic's settings.
+    package var validation: SchemaValidation?
+    package var deadLetterTopic: String?
+    /// Absent if there is no schema.
+    package var latest: VersionBody?
+    package var versionCount: Int
+    /// The most recent ones, newest first.
+    package var versions: [VersionItem]
+
+    package init(
+        subject: String, level: CompatibilityLevel, validation: SchemaValidation? = nil, deadLetterTopic: String? = nil,
+        latest: VersionBody? = nil, versionCount: Int, versions: [VersionItem]
+    ) {
+        self.subject = subject
+        self.level = level
+        self.validation = validation
+        self.deadLetterTopic = deadLetterTopic
+        self.latest = latest
+        self.versionCount = versionCount
+        self.versions = versions
+    }
+
+    package static let example = SubjectBody(
+        subject: "payments.orders-value", level: .backward, validation: .payload,
+        deadLetterTopic: "payments.orders-invalid", latest: .example, versionCount: 1, versions: [.example])
+    package static let schemaName = "Subject"
+}
+
+package struct VersionItem: APIBody {
+    package var version, id: Int32
+    package var format: SchemaFormat
+    package var registeredAt: Moment?
+
+    package init(version: Int32, id: Int32, format: SchemaFormat, registeredAt: Moment? = nil) {
+        self.version = version
+        self.id = id
+        self.format = format
+        self.registeredAt = registeredAt
+    }
+
+    package static let example = VersionItem(version: 1, id: 17, format: .avro, registeredAt: .example)
+    package static let schemaName = "SchemaVersionItem"
+}
+
+package struct VersionBody: APIBody {
+    package var version, id: Int32
+    package var format: SchemaFormat
+    package var registeredAt: Moment?
+    package var schema: String
+    package var references: [ReferenceBody]
+
+    package init(
+        version: Int32, id: Int32, format: SchemaFormat, registeredAt: Moment? = nil, schema: String,
+        references: [ReferenceBody]
+    ) {
+        self.version = version
+        self.id = id
+        self.format = format
+        self.registeredAt = registeredAt
+        self.schema = schema
+        self.references = references
+    }
+
+    package static let example = VersionBody(
+        version: 1, id: 17, format: .avro, registeredAt: .example, schema: exampleSchema, references: [.example])
+    package static let schemaName = "SchemaVersion"
+}
+
+package struct DiffBody: APIBody {
+    /// Absent if `to` is the first version.
+    package var from: Int32?
+    package var to: Int32
+    package var diff: String
+
+    package init(from: Int32? = nil, to: Int32, diff: String) {
+        self.from = from
+        self.to = to
+        self.diff = diff
+    }
+
+    package static let example = DiffBody(from: 1, to: 2, diff: exampleDiff)
+    package static let schemaName = "SchemaDiff"
+}
+
+package struct CheckBody: APIBody {
+    package var isAllowed: Bool
+    package var level: CompatibilityLevel
+    /// Why the level forbids the schema, and the version that it conflicts with.
+    package var objections: [ReasonBody]
+    package var conflictingVersion: Int32?
+    /// The version that has this schema already.
+    package var existingVersion: Int32?
+    package var diff: String
+    /// Absent if the change breaks no reader, or no writer.
+    package var breaksReaders, breaksWriters: BreakageBody?
+
+    package init(
+        isAllowed: Bool, level: CompatibilityLevel, objections: [ReasonBody], conflictingVersion: Int32? = nil,
+        existingVersion: Int32? = nil, diff: String, breaksReaders: BreakageBody? = nil,
+        breaksWriters: BreakageBody? = nil
+    ) {
+        self.isAllowed = isAllowed
+        self.level = level
+        self.objections = objections
+        self.conflictingVersion = conflictingVersion
+        self.existingVersion = existingVersion
+        self.diff = diff
+        self.breaksReaders = breaksReaders
+        self.breaksWriters = breaksWriters
+    }
+
+    package static let example = CheckBody(
+        isAllowed: false, level: .full, objections: [.example], conflictingVersion: 1, existingVersion: 1,
+        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example)
+    package static let schemaName = "SchemaCheck"
+}
+
+package struct BreakageBody: APIBody {
+    package struct Application: APIBody {
+        package var name, tenant, contact: String
+
+        package init(name: String, tenant: String, contact: String) {
+            self.name = name
+            self.tenant = tenant
+            self.contact = contact
+        }
+
+        package static let example = Application(name: "reports.daily", tenant: "reports", contact: "#reports")
+    }
+
+    package var reasons: [ReasonBody]
+    package var applications: [Application]
+    package var groups: [String]
+
+    package init(reasons: [ReasonBody], applications: [Application], groups: [String]) {
+        self.reasons = reasons
+        self.applications = applications
+        self.groups = groups
+    }
+
+    package static let example = BreakageBody(
+        reasons: [.example], applications: [.example], groups: ["reports.nightly"])
+}
+
+package struct ReasonBody: APIBody {
+    package var kind, path, message: String
+
+    package init(kind: String, path: String, message: String) {
+        self.kind = kind
+        self.path = path
+        self.message = message
+    }
+
+    package static let example = ReasonBody(
+        kind: "TYPE_MISMATCH", path: "/fields/0/type", message: "A reader of int cannot read long.")
+}

@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+package import Text
+
+extension TenantRole: Choice {}
+
+package struct NewTenant: APIBody {
+    package var name: String
+    package var costCentre, contact: String?
+
+    package init(name: String, costCentre: String? = nil, contact: String? = nil) {
+        self.name = name
+        self.costCentre = costCentre
+        self.contact = contact
+    }
+
+    package static let example = NewTenant(name: "payments", costCentre: "4711", contact: "#payments")
+    package static let rules: [String: JSONValue] = ["name": .name, "costCentre": .text(100), "contact": .text(200)]
+}
+
+package struct TenantEdit: APIBody {
+    package var costCentre, contact: String?
+
+    package init(costCentre: String? = nil, contact: String? = nil) {
+        self.costCentre = costCentre
+        self.contact = contact
+    }
+
+    package static let example = TenantEdit(costCentre: "4711", contact: "#payments")
+    package static let rules: [String: JSONValue] = ["costCentre": .text(100), "contact": .text(200)]
+}
+
+package struct TenantView: APIBody {
+    package var name, costCentre, contact, createdBy: String
+    package var createdAt: Moment
+    package var quota: Quota?
+    /// A cap on both rates, on top of the quota.
+    package var slowedToBytesPerSecond: Int64?
+
+    package init(
+        name: String, costCentre: String, contact: String, createdBy: String, createdAt: Moment, quota: Quota? = nil,
+        slowedToBytesPerSecond: Int64? = nil
+    ) {
+        self.name = name
+        self.costCentre = costCentre
+        self.contact = contact
+        self.createdBy = createdBy
+        self.createdAt = createdAt
+        self.quota = quota
+        self.slowedToBytesPerSecond = slowedToBytesPerSecond
+    }
+
+    package static let example = TenantView(
+        name: "payments", costCentre: "4711", contact: "#payments", createdBy: "ann@example.com", createdAt: .example,
+        quota: .example, slowedToBytesPerSecond: 1_048_576)
+    package static let schemaName = "Tenant"
+}
+
+/// What a tenant may use in each cluster, on all brokers together. An absent member is unlimited.
+package struct Quota: APIBody {
+    package var producedBytesPerSecond, consumedBytesPerSecond, storedBytes, partitions: Int64?
+
+    package init(
+        producedBytesPerSecond: Int64? = nil, consumedBytesPerSecond: Int64? = nil, storedBytes: Int64? = nil,
+        partitions: Int64? = nil
+    ) {
+        self.producedBytesPerSecond = producedBytesPerSecond
+        self.consumedBytesPerSecond = consumedBytesPerSecond
+        self.storedBytes = storedBytes
+        self.partitions = partitions
+    }
+
+    package static let example = Quota(
+        producedBytesPerSecond: 10_485_760, consumedBytesPerSecond: 20_971_520, storedBytes: 107_374_182_400,
+        partitions: 100)
+    package static let rules: [String: JSONValue] = [
+        "producedBytesPerSecond": .positive, "consumedBytesPerSecond": .positive, "storedBytes": .positive,
+        "partitions": .positive,
+    ]
+}
+
+package struct MemberView: APIBody {
+    package var email: String
+    package var role: TenantRole
+
+    package init(email: String, role: TenantRole) {
+        self.email = email
+        self.role = role
+    }
+
+    package static let example = MemberView(email: "ann@example.com", role: .admin)
+    package static let schemaName = "Member"
+}
+
+package struct RoleChange: APIBody {
+    package var role: TenantRole
+
+    package init(role: TenantRole) {
+        self.role = role
+    }
+
+    package static let example = RoleChange(role: .developer)
+}

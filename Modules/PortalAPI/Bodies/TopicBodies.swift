@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+package import Text
+
+extension OwnedTopic.Classification: Choice {}
+extension TopicAccess.Operation: Choice {}
+
+package struct NewTopic: APIBody {
+    /// The tenant's prefix is optional.
+    package var name: String
+    /// nil takes the cluster's default.
+    package var partitions: Int32?
+    package var settings: [String: SettingText]?
+    package var description: String?
+    package var classification: OwnedTopic.Classification?
+    package var environment: String?
+
+    package init(
+        name: String, partitions: Int32? = nil, settings: [String: SettingText]? = nil, description: String? = nil,
+        classification: OwnedTopic.Classification? = nil, environment: String? = nil
+    ) {
+        self.name = name
+        self.partitions = partitions
+        self.settings = settings
+        self.description = description
+        self.classification = classification
+        self.environment = environment
+    }
+
+    package static let example = NewTopic(
+        name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
+        classification: .internal, environment: "production")
+    package static let rules: [String: JSONValue] = [
+        "name": ["pattern": "^[a-z][a-z0-9.-]{0,119}[a-z0-9]$"], "description": .text(1_000),
+        "partitions": ["minimum": 1, "maximum": 10_000],
+    ]
+
+}
+
+package struct CreatedTopic: APIBody {
+    package var name: String
+    package var state: ProvisioningState
+
+    package init(name: String, state: ProvisioningState) {
+        self.name = name
+        self.state = state
+    }
+
+    package static let example = CreatedTopic(name: "payments.orders", state: .ready)
+}
+
+/// The platform's administrators decide on the request.
+package struct AskedTopic: APIBody {
+    package var request: String
+
+    package init(request: String) {
+        self.request = request
+    }
+
+    package static let example = AskedTopic(request: "fJ2bx7Kq")
+}
+
+package struct TopicCheck: APIBody {
+    /// Empty if the request breaks no rule.
+    package var violations: [ViolationView]
+
+    package init(violations: [ViolationView]) {
+        self.violations = violations
+    }
+
+    package static let example = TopicCheck(violations: [.example])
+}
+
+package struct ViolationView: APIBody {
+    package var field, rule: String
+    package var validValue: String
+    /// Whether the platform's administrators may make an exception.
+    package var isNegotiable: Bool
+
+    package init(field: String, rule: String, validValue: String, isNegotiable: Bool) {
+        self.field = field
+        self.rule = rule
+        self.validValue = validValue
+        self.isNegotiable = isNegotiable
+    }
+
+    package static let example = ViolationView(
+        field: "partitions", rule: "has to be at most 12", validValue: "12", isNegotiable: true)
+    package static let schemaName = "Violation"
+}
+
+/// Absent members are left unchanged.
+package struct TopicChange: APIBody {
+    package var description: String?
+    package var classification: OwnedTopic.Classification?
+    /// Members of JSON records whose values the portal hides.
+    package var maskedFields: [String]?
+    /// Must be higher than the current count.
+    package var partitions: Int32?
+    /// Only those to change; an empty value takes the cluster's default.
+    package var settings: [String: SettingText]?
+
+    package init(
+        description: String? = nil, classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil,
+        partitions: Int32? = nil, settings: [String: SettingText]? = nil
+    ) {
+        self.description = description
+        self.classification = classification
+        self.maskedFields = maskedFields
+        self.partitions = partitions
+        self.settings = settings
+    }
+
+    package static let example = TopicChange(
+        description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
+        settings: ["retention.ms": "86400000"])
+    package static let rules: [String: JSONValue] = [
+        "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
+    ]
+
+}
+
+package struct Adoption: APIBody {
+    package var tenant: String
+
+    package init(tenant: String) {
+        self.tenant = tenant
+    }
+
+    package static let example = Adoption(tenant: "payments")
+}
+
+package struct TopicItem: APIBody {
+    package var name, tenant, owner, description: String
+    package var classification: OwnedTopic.Classification
+    package var environment: String
+    package var state: ProvisioningState
+
+    package init(
+        name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
+        environment: String, state: ProvisioningState
+    ) {
+        self.name = name
+        self.tenant = tenant
+        self.owner = owner
+        self.description = description
+        self.classification = classification
+        self.environment = environment
+        self.state = state
+    }
+
+    package static let example = TopicItem(
+        name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
+        classification: .internal, environment: "production", state: .ready)
+    package static let schemaName = "Topic"
+}
+
+package struct TopicDetails: APIBody {
+    package var name, tenant, owner, contact, description: String
+    package var classification: OwnedTopic.Classification
+    package var maskedFields: [String]
+    package var environment: String
+    package var state: ProvisioningState
+    /// The caller's role in the owning tenant; absent if the caller is not a member.
+    package var role: TenantRole?
+    /// The topic's state in the cluster; absent while the cluster does not answer.
+    package var live: LiveView?
+    /// The access granted to other tenants. Empty unless the caller is a member of the owner.
+    package var access: [AccessView]
+
+    package init(
+        name: String, tenant: String, owner: String, contact: String, description: String,
+        classification: OwnedTopic.Classification, maskedFields: [String], environment: String,
+        state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView]
+    ) {
+        self.name = name
+        self.tenant = tenant
+        self.owner = owner
+        self.contact = contact
+        self.description = description
+        self.classification = classification
+        self.maskedFields = maskedFields
+        self.environment = environment
+        self.state = state
+        self.role = role
+        self.live = live
+        self.access = access
+    }
+
+    package static let example = TopicDetails(
+        name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
+        description: "Orders as they come in", classification: .internal, maskedFields: ["email"],
+        environment: "production", state: .ready, role: .developer, live: .example, access: [.example])
+}
+
+package struct LiveView: APIBody {
+    package var partitions, replicationFactor: Int
+    package var sizeBytes: Int64
+    /// Only the settings that the topic overrides.
+    package var settings: [String: String]
+    /// Absent: records stay for ever.
+    package var retentionMilliseconds: Int64?
+    package var groups: [GroupView]
+
+    package init(
+        partitions: Int, replicationFactor: Int, sizeBytes: Int64, settings: [String: String],
+        retentionMilliseconds: Int64? = nil, groups: [GroupView]
+    ) {
+        self.partitions = partitions
+        self.replicationFactor = replicationFactor
+        self.sizeBytes = sizeBytes
+        self.settings = settings
+        self.retentionMilliseconds = retentionMilliseconds
+        self.groups = groups
+    }
+
+    package static let example = LiveView(
+        partitions: 6, replicationFactor: 3, sizeBytes: 1_048_576, settings: ["retention.ms": "604800000"],
+        retentionMilliseconds: 604_800_000, groups: [.example])
+}
+
+/// A consumer group that reads the topic.
+package struct GroupView: APIBody {
+    package var group, state: String
+    package var recordLag, timeLagMilliseconds: Int64?
+
+    package init(group: String, state: String, recordLag: Int64? = nil, timeLagMilliseconds: Int64? = nil) {
+        self.group = group
+        self.state = state
+        self.recordLag = recordLag
+        self.timeLagMilliseconds = timeLagMilliseconds
+    }
+
+    package static let example = GroupView(
+        group: "payments.reports", state: "Stable", recordLag: 12, timeLagMilliseconds: 800)
+}
+
+package struct AccessView: APIBody {
+    package var application: String
+    package var operation: TopicAccess.Operation
+    /// The id of the request that granted the access. Revoking that request ends the access.
+    package var request: String
+    package var expires: Moment?
+
+    package init(application: String, operation: TopicAccess.Operation, request: String, expires: Moment? = nil) {
+        self.application = application
+        self.operation = operation
+        self.request = request
+        self.expires = expires
+    }
+
+    package static let example = AccessView(
+        application: "reports.daily", operation: .read, request: "fJ2bx7Kq", expires: .example)
+}
+
+package struct RecordView: APIBody {
+    package var partition: Int32
+    package var offset: Int64
+    package var timestamp: Moment
+    package var key, value: String?
+
+    package init(partition: Int32, offset: Int64, timestamp: Moment, key: String? = nil, value: String? = nil) {
+        self.partition = partition
+        self.offset = offset
+        self.timestamp = timestamp
+        self.key = key
+        self.value = value
+    }
+
+    package static let example = RecordView(
+        partition: 0, offset: 41, timestamp: .example, key: "4711", value: #"{"amount": 12, "email": "•••"}"#)
+    package static let schemaName = "Record"
+}

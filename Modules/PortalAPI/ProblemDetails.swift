@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The body of an error response (RFC 9457).
+package struct ProblemDetails: APIBody {
+    package var type = "about:blank"
+    package var title: String
+    package var status: Int
+    /// A sentence for people.
+    package var detail: String
+    /// The invalid member or parameter of the request.
+    package var field: String?
+    /// The broken rule, worded to follow the field's name: "has to be from 1 to 10000".
+    package var rule: String?
+    /// A value that would be accepted.
+    package var validValue: String?
+
+    package init(
+        type: String = "about:blank", title: String, status: Int, detail: String, field: String? = nil,
+        rule: String? = nil, validValue: String? = nil
+    ) {
+        self.type = type
+        self.title = title
+        self.status = status
+        self.detail = detail
+        self.field = field
+        self.rule = rule
+        self.validValue = validValue
+    }
+
+    package static let example = ProblemDetails(
+        title: "Unprocessable Content", status: 422, detail: "'partitions' has to be from 1 to 10000",
+        field: "partitions", rule: "has to be from 1 to 10000", validValue: "6")
+    package static let schemaName = "Problem"
+}
