@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import HTTPRouting
-internal import Hummingbird
 public import Logging
-internal import PortalAPI
+internal import PortalService
+internal import PortalWeb
 internal import Tables
 public import Transport
 
 /// A portal with its listener: the API under `/api/v1`, pages everywhere else.
 public struct PortalServer: Sendable {
     private let listener: HTTPListener
-    let service: PortalService
+    private let store: TenancyStore
+    private let service: SelfService
     private let work: Task<Void, Never>
 
     /// The listening address, with the assigned port if the settings asked for port 0.
@@ -27,46 +27,30 @@ public struct PortalServer: Sendable {
         let environments = try settings.environments.map {
             try ClusterEnvironment($0, dataDirectory: settings.dataDirectory)
         }
-        let table = try Table(
-            TenancyStore.settings(indexPath: settings.dataDirectory + "/index.sqlite"), client: environments[0].client,
-            admin: environments[0].admin
-        ) { logger.warning("\($0)") }
-        await table.start()
-        let service = PortalService(
-            store: TenancyStore(table: table), environments: environments, admins: settings.admins,
+        let store = try await TenancyStore(
+            TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite"), in: environments[0],
+            logger: logger)
+        let service = SelfService(
+            store: store, environments: environments, admins: settings.admins,
             allowsRegistration: settings.allowsRegistration,
             passwords: PasswordWorker(logRounds: settings.passwordLogRounds), logger: logger)
-        let identity = Identity(
-            service: service, usesTLS: settings.tls != nil || settings.address?.hasPrefix("https://") == true,
-            hasProvider: settings.identityProvider != nil)
-        let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
-        router.add(middleware: SecurityHeaders())
-        APIServer(service: service, identity: identity).add(to: router)
-        PortalPages(service: service, identity: identity).add(to: router)
-        if let provider = settings.identityProvider, let address = settings.address {
-            ProviderSignIn(identity: identity, provider: IdentityProvider(provider), address: address).add(to: router)
-        }
-        var limits = HTTPLimits()
-        limits.connectionCountMax = 2_000
+        let site = PortalSite(service: service, address: settings.address, provider: settings.identityProvider)
         do {
-            let listener = try await HTTPListener.bind(
-                host: settings.host, port: settings.port, limits: limits, tls: settings.tls,
-                refuse: Problem.answer, logger: logger, responder: router.buildResponder())
+            let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
-            let messenger = WebhookMessenger(
-                store: service.store, allowedHosts: settings.webhookHosts, portal: address)
-            let worker = PortalWorker(service: service, messenger: messenger)
+            let worker = PortalWorker(service: service, webhookHosts: settings.webhookHosts, address: address)
+            let jobs = [.provisioning(Subject.all.flatMap(\.provisionedRows))] + Subject.all.flatMap(\.jobs)
             return PortalServer(
-                listener: listener, service: service, work: Task { await worker.run() })
+                listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })
         } catch {
-            await table.close()
+            await store.close()
             for environment in environments { await environment.close() }
             throw error
         }
     }
 
     public func status() async -> PortalStatus {
-        await PortalStatus(of: service.store, in: service.environments.map(\.name))
+        await PortalStatus(of: store, in: service.environments.map(\.name))
     }
 
     /// Each tenant's cost of the running month and its budget, in the Prometheus text format.
@@ -76,7 +60,7 @@ public struct PortalServer: Sendable {
         await listener.shutDown()
         work.cancel()
         await work.value
-        await service.store.table.close()
+        await store.close()
         for environment in service.environments { await environment.close() }
     }
 }

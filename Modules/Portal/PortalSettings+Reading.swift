@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
-internal import PortalAPI
+internal import PortalService
 public import Settings
 public import Transport
 

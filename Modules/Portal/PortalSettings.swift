@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import PortalService
 public import Transport
 
 /// The configuration of a portal.
@@ -30,42 +31,5 @@ public struct PortalSettings: Sendable {
         self.port = port
         self.dataDirectory = dataDirectory
         self.environments = environments
-    }
-}
-
-/// A cluster that tenants use. The first one of a portal also has the portal's own rows.
-public struct EnvironmentSettings: Sendable {
-    /// The name that users see, for example `production`.
-    public var name: String
-    /// RPC addresses of some brokers, `host:port,host:port`.
-    public var bootstrap: String
-    /// What the portal authenticates with.
-    public var credentials: RPCCredentials
-    /// PEM of the authority that clients have to trust; nil where they need none.
-    public var clientTrust: String?
-
-    public init(name: String, bootstrap: String, credentials: RPCCredentials = RPCCredentials()) {
-        self.name = name
-        self.bootstrap = bootstrap
-        self.credentials = credentials
-    }
-}
-
-/// Where people sign in who have no password here (OpenID Connect).
-public struct IdentityProviderSettings: Sendable {
-    /// The issuer URL, under which the provider publishes its metadata.
-    public var issuer: String
-    /// What the provider calls this portal.
-    public var clientID: String
-    /// nil: the provider asks for none.
-    public var clientSecret: String?
-    /// The authorities to trust for connections to the provider; nil to use the system's trust store.
-    public var tls: TLSContext?
-
-    public init(issuer: String, clientID: String, clientSecret: String? = nil, tls: TLSContext? = nil) {
-        self.issuer = issuer
-        self.clientID = clientID
-        self.clientSecret = clientSecret
-        self.tls = tls
     }
 }

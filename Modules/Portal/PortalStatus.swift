@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalService
+internal import PortalWeb
+
 /// The health of a portal, for readiness checks and metrics.
 public struct PortalStatus: Sendable {
     /// Why the portal cannot serve requests; nil if it can.
@@ -10,7 +13,9 @@ public struct PortalStatus: Sendable {
     init(of store: TenancyStore, in environments: [String]) async {
         do {
             waitingCount = try await store.read { rows in
-                try environments.reduce(0) { try $0 + rows.unsettled(in: $1).count }
+                try environments.reduce(0) {
+                    try $0 + rows.unsettled(of: Subject.all.flatMap(\.provisionedRows), in: $1).count
+                }
             }
             obstacle = nil
         } catch {

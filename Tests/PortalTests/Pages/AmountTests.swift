@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Ledger
-import Portal
+import PortalWeb
 import Testing
 
 @Suite("amounts on the pages")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Portal
+import PortalWeb
 import Testing
 
 @Suite("the portal's pages")
@@ -17,8 +17,8 @@ struct PageTests {
             // For Swift these are one character, for a browser a quotation mark that ends the attribute.
             ("\"\u{301} autofocus", "&quot;\u{301} autofocus"),
         ])
-    func escaping(text: String, escaped: String) {
-        let html = PageTemplates.all.render("time", Time(moment: text, exact: text, ago: text))
+    func escaping(text: String, escaped: String) throws {
+        let html = try Template.named("time").render(Time(moment: text, exact: text, ago: text))
         #expect(html == "<time datetime=\"\(escaped)\" title=\"\(escaped)\">\(escaped)</time>")
     }
 

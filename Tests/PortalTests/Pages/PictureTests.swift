@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Portal
+import PortalWeb
 import Testing
 import Usage
 
@@ -83,13 +83,13 @@ struct PictureTests {
     }
 
     @Test("text of people stays text in SVG")
-    func escaping() {
+    func escaping() throws {
         let node = LineagePicture.Node(Self.markup, [Self.markup])
         let picture = LineagePicture(producers: [node], topic: node, consumers: [node])
         let chart = DayChart(Day(number: 0)...Day(number: 0), [.init(Self.markup, [1]), .init(Self.markup, [1])]) { _ in
             Self.markup
         }
-        for svg in [PageTemplates.all.render("lineage", picture), PageTemplates.all.render("chart", chart)] {
+        for svg in [try Template.named("lineage").render(picture), try Template.named("chart").render(chart)] {
             #expect(svg.contains(">\(Self.escaped)</text>") && svg.contains("aria-label=\"\(Self.escaped)"))
             #expect(!svg.contains("<script"))
         }

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import MyelinClient
+internal import Primitives
+internal import Tenancy
+
+extension ClusterEnvironment {
+    private static let partitionCountMax = 64
+    private static let readMilliseconds: Int64 = 3_000
+
+    /// The latest records of a topic, newest first, as far as they can be read within `readMilliseconds`.
+    func latestRecords(of topic: OwnedTopic, atMost count: Int) async throws -> [ConsumerRecord] {
+        let partitionCount = min(try await client.partitionCount(of: topic.name), Self.partitionCountMax)
+        let partitions = (0..<partitionCount).map {
+            TopicPartition(topic: topic.name, partition: PartitionIndex(Int32($0)))
+        }
+        let starts = try await client.offsets(of: partitions, at: .earliest, withinMilliseconds: Self.readMilliseconds)
+        let ends = try await client.offsets(of: partitions, at: .latest, withinMilliseconds: Self.readMilliseconds)
+        var places: [TopicPartition: Offset?] = [:]
+        for (partition, end) in ends {
+            let start = max(starts[partition] ?? .zero, Offset(max(0, end.rawValue - Int64(count))))
+            if start < end { places[partition] = start }
+        }
+        guard !places.isEmpty else { return [] }
+        let records = try await read(places, upTo: ends)
+        return Array(records.sorted { ($1.timestamp, $1.offset) < ($0.timestamp, $0.offset) }.prefix(count))
+    }
+
+    private func read(
+        _ places: [TopicPartition: Offset?], upTo ends: [TopicPartition: Offset]
+    ) async throws -> [ConsumerRecord] {
+        var settings = ConsumerSettings()
+        settings.fetchWaitMilliseconds = 200
+        settings.fetchByteCountMax = 1 << 20
+        settings.partitionByteCountMax = 256 << 10
+        settings.requestMilliseconds = Self.readMilliseconds
+        let deadline = ContinuousClock.now + .milliseconds(Self.readMilliseconds)
+        return try await consuming(places, upTo: ends, settings) { consumer in
+            var records: [ConsumerRecord] = []
+            while await !consumer.hasReachedEnd, .now < deadline { records += try await consumer.poll() }
+            return records
+        }
+    }
+
+    /// Lends `body` a consumer of these partitions, and closes it afterwards.
+    func consuming<Value>(
+        _ starts: [TopicPartition: Offset?], upTo ends: [TopicPartition: Offset],
+        _ settings: ConsumerSettings = ConsumerSettings(), _ body: (Consumer) async throws -> Value
+    ) async throws -> Value {
+        let consumer = Consumer(client, settings: settings)
+        await consumer.assign(starts, upTo: ends)
+        do {
+            let value = try await body(consumer)
+            try await consumer.close()
+            return value
+        } catch {
+            try? await consumer.close()
+            throw error
+        }
+    }
+}
+
+// MARK: Whole ranges
+
+extension ClusterEnvironment {
+    /// How long a reader waits for its next record.
+    private static let stallSeconds = 30
+
+    /// The partition's high watermark.
+    func end(of partition: TopicPartition) async throws -> Offset {
+        try await client.offsets(of: [partition], at: .latest, withinMilliseconds: 10_000)[partition] ?? .zero
+    }
+
+    /// Where a partition ends, and the record before that offset if there is one.
+    func lastRecord(of partition: TopicPartition) async throws -> (end: Offset, record: ConsumerRecord?) {
+        let end = try await end(of: partition)
+        return (end, end == .zero ? nil : try await record(at: Offset(end.rawValue - 1), of: partition))
+    }
+
+    func record(at offset: Offset, of partition: TopicPartition) async throws -> ConsumerRecord? {
+        var found: ConsumerRecord?
+        try await read(partition, offset..<offset.next) { found = $0.first }
+        return found
+    }
+
+    /// Passes all committed records that a partition still has in `offsets` to `body`, one fetch at a time.
+    ///
+    /// - Throws: Also if the end is not reached, for example because a transaction is open before it.
+    func read(
+        _ partition: TopicPartition, _ offsets: Range<Offset>, _ body: ([ConsumerRecord]) async throws -> Void
+    ) async throws {
+        guard !offsets.isEmpty else { return }
+        var (position, movedAt) = (Optional(offsets.lowerBound), ContinuousClock.now)
+        try await consuming([partition: offsets.lowerBound], upTo: [partition: offsets.upperBound]) { consumer in
+            while await !consumer.hasReachedEnd {
+                let records = try await consumer.poll()
+                if !records.isEmpty { try await body(records) }
+                let next = await consumer.position(of: partition)
+                if next != position { (position, movedAt) = (next, .now) }
+                guard movedAt + .seconds(Self.stallSeconds) > .now else {
+                    throw ClusterTrouble.unable(
+                        environment: name, because: "\(partition) cannot be read up to offset \(offsets.upperBound)")
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import MyelinClient
+internal import Primitives
+internal import Tenancy
+internal import Transport
+internal import UsageStore
+internal import WireProtocol
+
+/// A cluster that tenants use, and the portal's operations on it. All operations are idempotent.
+package struct ClusterEnvironment: Sendable {
+    /// Short, so that a page does not hang while the cluster is unreachable.
+    private static let callMilliseconds: Int64 = 10_000
+
+    package let name: String
+    let admin: AdminClient
+    let client: MyelinClient
+    let usage: UsageFollower
+    let auditMemory = AuditMemory()
+    /// Bootstrap addresses for the native client.
+    package let rpcAddresses: String
+    package let rpcUsesTLS: Bool
+    private let clientTrust: String?
+
+    /// - Parameter dataDirectory: The portal's folder.
+    package init(_ settings: EnvironmentSettings, dataDirectory: String) throws {
+        name = settings.name
+        clientTrust = settings.clientTrust
+        rpcAddresses = settings.bootstrap
+        rpcUsesTLS = settings.credentials.tls != nil
+        let hello = Hello.node(.none, role: .portal, clusterID: "", wants: .broker)
+        admin = try AdminClient(
+            address: settings.bootstrap, hello: hello, deadlineMilliseconds: Self.callMilliseconds,
+            credentials: settings.credentials)
+        client = try MyelinClient(
+            bootstrap: settings.bootstrap, clientID: "myelin-portal", createsTopics: false, hello: hello,
+            credentials: settings.credentials)
+        usage = UsageFollower(path: "\(dataDirectory)/usage-\(name.formEncoded).sqlite", client: client, admin: admin)
+    }
+
+    package func close() async {
+        await client.close()
+        await admin.close()
+    }
+
+    /// Describes the first topic or user of the cluster whose name has the prefix; nil if there is none.
+    func firstName(beginningWith prefix: String) async throws -> String? {
+        if let topic = try await admin.topics().first(where: { $0.name.hasPrefix(prefix) }) {
+            return "topic '\(topic.name)'"
+        }
+        return try await admin.users().first { $0.name.hasPrefix(prefix) }.map { "user '\($0.name)'" }
+    }
+}
+
+// MARK: Keys
+
+extension ClusterEnvironment {
+    /// Gives an application a new password, and returns what its client needs, by Kafka's names of the settings.
+    func giveKey(to application: ClientApplication, password: String) async throws -> [String: String] {
+        var config = try await clientConfig(of: application.user)
+        try await admin.setPassword(password, of: application.user, for: .scramSHA512)
+        config["sasl.password"] = password
+        return config
+    }
+
+    /// The client settings of an application, without the password.
+    package func clientConfig(of user: String) async throws -> [String: String] {
+        let endpoint = try await clientEndpoint()
+        var config = [
+            "bootstrap.servers": endpoint.servers, "security.protocol": endpoint.securityProtocol,
+            "sasl.mechanism": SaslMechanism.scramSHA512.rawValue, "sasl.username": user,
+        ]
+        if endpoint.securityProtocol == "SASL_SSL" { config["ssl.ca.pem"] = clientTrust }
+        return config
+    }
+
+    /// Removes an application's password, which also closes its connections.
+    func takeKey(from application: ClientApplication) async throws {
+        for mechanism in SaslMechanism.scram {
+            try await ignoring(.notFound) { () async throws(RPCError) in
+                try await admin.removePassword(of: application.user, for: mechanism)
+            }
+        }
+    }
+
+    /// The brokers' SASL listeners, preferring those with TLS.
+    func clientEndpoint() async throws -> (servers: String, securityProtocol: String) {
+        let endpoints = try await admin.clusterInfo().brokers.filter { !$0.isFenced }.flatMap(\.endpoints)
+        for wanted in ["SASL_SSL", "SASL_PLAINTEXT"] {
+            let servers = endpoints.filter { $0.securityProtocol == wanted }.map { "\($0.host):\($0.port)" }
+            if !servers.isEmpty { return (servers.joined(separator: ","), wanted) }
+        }
+        throw ClusterTrouble.noLoginListener(environment: name)
+    }
+
+    /// Runs `body` and treats the error `code` as success, for steps that an earlier attempt may have completed.
+    func ignoring(_ code: RPCErrorCode, _ body: () async throws(RPCError) -> Void) async throws(RPCError) {
+        do throws(RPCError) {
+            try await body()
+        } catch {
+            guard error.code == code else { throw error }
+        }
+    }
+}
+
+/// Why a cluster cannot do what the portal needs.
+package enum ClusterTrouble: Error, CustomStringConvertible {
+    case noLoginListener(environment: String)
+    /// The request failed and nothing was stored.
+    case unable(environment: String, because: String)
+    /// The change is stored, and a worker applies it as soon as the cluster can.
+    case delayed(environment: String, because: String)
+
+    package var description: String {
+        switch self {
+        case .noLoginListener(let environment):
+            "the brokers of '\(environment)' have no listener where clients log in: add one with SASL_SSL to 'listeners'"
+        case .unable(let environment, let reason): "cluster '\(environment)' cannot do it now: \(reason)"
+        case .delayed(let environment, let reason):
+            "it is noted, and follows as soon as cluster '\(environment)' can do it: \(reason)"
+        }
+    }
+}

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Transport
+
+/// A cluster that tenants use. The first one of a portal also has the portal's own rows.
+public struct EnvironmentSettings: Sendable {
+    /// The name that users see, for example `production`.
+    public var name: String
+    /// RPC addresses of some brokers, `host:port,host:port`.
+    public var bootstrap: String
+    /// What the portal authenticates with.
+    public var credentials: RPCCredentials
+    /// PEM of the authority that clients have to trust; nil where they need none.
+    public var clientTrust: String?
+
+    public init(name: String, bootstrap: String, credentials: RPCCredentials = RPCCredentials()) {
+        self.name = name
+        self.bootstrap = bootstrap
+        self.credentials = credentials
+    }
+}

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+
+/// A row that describes the desired state of something in a cluster.
+package protocol Provisionable: ProvisionedRow {
+    /// Brings the cluster to the state that the row describes. Must be idempotent.
+    func apply(to environment: ClusterEnvironment) async throws
+}
+
+/// Applies the portal's rows to the clusters.
+struct Provisioner: Sendable {
+    let store: TenancyStore
+    let environments: [ClusterEnvironment]
+
+    /// Applies a row to its cluster, and applies it again if the row changed in the meantime.
+    ///
+    /// - Parameter row: The version that the caller just read or wrote.
+    /// - Throws: `ClusterTrouble.delayed`. The row then records the reason, and the portals' workers retry.
+    func settle<R: Provisionable>(_ row: R) async throws {
+        guard let environment = environments.first(where: { $0.name == row.environment }) else { return }
+        var next: R? = row.state == .ready ? nil : row
+        while let row = next {
+            do {
+                try await row.apply(to: environment)
+            } catch {
+                try Task.checkCancellation()
+                let reason = "\(error)"
+                try await store.change { try $0.postpone(row, because: reason) }
+                throw ClusterTrouble.delayed(environment: environment.name, because: reason)
+            }
+            next = try await store.change { try $0.confirm(row) }
+        }
+    }
+
+    /// Like `settle`, and returns the updated row.
+    func settled<R: Provisionable>(_ row: R) async throws -> R {
+        try await settle(row)
+        return try await store.read { try $0.find(R.self, row.id) } ?? row
+    }
+}

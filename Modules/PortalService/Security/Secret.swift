@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Cryptography
+internal import Text
+
+/// Generates and hashes passwords and tokens.
+package enum Secret {
+    private static let letters = Array("ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789")
+
+    /// Uses only letters and digits that are hard to confuse, so that the secret can be typed.
+    package static func random(count: Int) -> String { String((0..<count).map { _ in letters.randomElement() ?? "x" }) }
+
+    package static func hash(_ secret: String) -> String { hash(Array(secret.utf8)) }
+
+    /// SHA-256 in hexadecimal digits.
+    package static func hash(_ bytes: [UInt8]) -> String { HashFunction.sha256.hash(bytes).hexadecimal }
+}

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Logging
+internal import Tenancy
+
+/// What accounts do with the portal, whether through the API or the pages.
+package struct SelfService: Sendable {
+    /// Not visible to routes and pages, which reach rows only through the operations of this type.
+    var store: TenancyStore
+    /// Never empty. The first is the default for requests that name no environment.
+    package let environments: [ClusterEnvironment]
+    let admins: [String]
+    package let allowsRegistration: Bool
+    let passwords: PasswordWorker
+    /// Limits registrations per client address, so that one client cannot fill the portal's topic with accounts.
+    let newcomers = UseLimit(perSecond: 1, burst: 2_000)
+    /// Limits wrong passwords per pair of email and client address.
+    let guesses = UseLimit(perSecond: 0.1, burst: 10)
+    /// Limits failed sign-ins per email and per address. It is generous because many people may share an address.
+    let failures = UseLimit(perSecond: 1, burst: 100)
+    package let costMetrics = CostMetrics()
+    package let logger: Logger
+
+    /// Applies stored decisions to the clusters.
+    var provisioner: Provisioner { Provisioner(store: store, environments: environments) }
+
+    package init(
+        store: TenancyStore, environments: [ClusterEnvironment], admins: [String], allowsRegistration: Bool,
+        passwords: PasswordWorker, logger: Logger
+    ) {
+        self.store = store
+        self.environments = environments
+        self.admins = admins
+        self.allowsRegistration = allowsRegistration
+        self.passwords = passwords
+        self.logger = logger
+    }
+
+    package func environment(_ name: String?) throws -> ClusterEnvironment {
+        guard let name else { return environments[0] }
+        guard let found = environments.first(where: { $0.name == name }) else {
+            throw TenancyRefusal.invalid(
+                field: "environment", "is not known to this portal", validValue: environments[0].name)
+        }
+        return found
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import PortalAPI
+internal import Primitives
+internal import Synchronization
+package import Tenancy
+
+/// The conditions that a client puts on a change: apply it only once (`Idempotency-Key`), or only to the version that
+/// the client has read (`If-Match`).
+///
+/// They apply to a request's first write, which is the decision. Later writes only record provisioning progress.
+package final class ChangeTerms: Sendable {
+    package typealias Decision<Answer> = @Sendable (inout Draft<StoredRows>) throws -> Answer
+
+    private let key: RequestKey?
+    private let check: Decision<Void>
+    private let isUsed = Atomic(false)
+
+    /// - Parameters:
+    ///   - key: nil if the client sent none; then every repetition of the request is applied.
+    ///   - check: Throws when the rows are not what the client has seen.
+    package init(key: RequestKey? = nil, check: @escaping Decision<Void> = { _ in }) {
+        self.key = key
+        self.check = check
+    }
+
+    /// The terms of a client that has seen one version of a row.
+    package convenience init<R: Tenancy.Row>(key: RequestKey?, _ type: R.Type, _ id: String, hasVersion version: String)
+    {
+        self.init(key: key) { draft in
+            guard let row = try draft.find(type, id) else { return }
+            guard try row.version() == version else { throw StaleVersion() }
+        }
+    }
+
+    /// Wraps `decide` in these conditions; nil for every write after the request's first.
+    func applied<Answer: Sendable>(to decide: @escaping Decision<Answer>) -> Decision<Answer>? {
+        guard !isUsed.exchange(true, ordering: .relaxed) else { return nil }
+        return { [key, check] draft in
+            if let key, let earlier = try key.answer(Answer.self, in: draft) { return earlier }
+            try check(&draft)
+            let answer = try decide(&draft)
+            if let key { try key.note(answer, in: &draft) }
+            return answer
+        }
+    }
+}
+
+/// The row changed after the client read it. Reported as status 412.
+package struct StaleVersion: Error {}
+
+/// Two different requests came with one key: 422.
+package struct ReusedKey: Error {}
+
+/// A request that a client may send again, should it not get the answer.
+package struct RequestKey: Sendable {
+    private static let lifeMilliseconds: Int64 = 24 * 3_600_000
+
+    private let id: String
+    private let account: String
+    private let fingerprint: String
+
+    /// - Parameters:
+    ///   - key: Chosen by the client; each account has its own.
+    ///   - request: The method, URI and body.
+    package init(_ key: String, of account: Account, request: [UInt8]) {
+        id = Secret.hash("\(account.email) \(key)")
+        self.account = account.email
+        fingerprint = Secret.hash(request)
+    }
+
+    /// The stored result of the first attempt; nil if there was none, or if its result has another type.
+    func answer<Answer>(_ type: Answer.Type, in rows: some Rows) throws -> Answer? {
+        guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: .now) else { return nil }
+        guard done.fingerprint == fingerprint else { throw ReusedKey() }
+        guard let text = done.answer else { return () as? Answer }
+        guard done.answerType == "\(type)", let type = type as? any Decodable.Type else { return nil }
+        return try JSONDecoder().decode(type, from: Data(text.utf8)) as? Answer
+    }
+
+    /// Stores the result of the decision. It contains no password, because passwords are generated afterwards.
+    fileprivate func note<Answer>(_ answer: Answer, in draft: inout Draft<StoredRows>) throws {
+        for old in try draft.all(KeyedRequest.self, where: "account", is: account) where old.isOver(at: draft.now) {
+            draft.delete(old)
+        }
+        let text = try (answer as? any Encodable).map { String(decoding: try $0.json(), as: UTF8.self) }
+        draft.put(
+            KeyedRequest(
+                id: id, account: account, fingerprint: fingerprint, answerType: "\(Answer.self)", answer: text,
+                createdAt: draft.now))
+    }
+
+    /// What was decided on a request that has a key.
+    private struct KeyedRequest: Tenancy.Row {
+        static let kind = "keyed"
+        var id: String
+        var account: String
+        var fingerprint: String
+        var answerType: String
+        /// JSON; nil where the decision gives none.
+        var answer: String?
+        var createdAt: Timestamp
+
+        func isOver(at now: Timestamp) -> Bool { createdAt.advanced(byMilliseconds: lifeMilliseconds) < now }
+    }
+}
+
+extension Tenancy.Row {
+    /// A hash of the row's content, used as its ETag.
+    package func version() throws -> String {
+        String(Secret.hash(Array(try json())).prefix(16))
+    }
+}
+
+extension SelfService {
+    /// A service whose first write has to meet the terms.
+    package func under(_ terms: ChangeTerms) -> SelfService {
+        var service = self
+        service.store.terms = terms
+        return service
+    }
+
+    /// The stored result of the first request with this key; nil if there was none.
+    package func earlierAnswer<R: Tenancy.Row>(_ type: R.Type, to key: RequestKey) async throws -> R? {
+        try await store.read { try key.answer(type, in: $0) }
+    }
+}

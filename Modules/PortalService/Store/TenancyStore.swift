@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+package import Logging
+internal import PortalAPI
+package import Primitives
+package import Tables
+package import Tenancy
+
+/// The rows of the portal: accounts, tenants, topics, requests.
+package struct TenancyStore: Sendable {
+    private let table: Table
+    /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
+    var terms: ChangeTerms?
+
+    package init(table: Table) { self.table = table }
+
+    /// Begins to follow the table in the environment's cluster, which need not answer yet.
+    package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
+        table = try Table(settings, client: environment.client, admin: environment.admin) { logger.warning("\($0)") }
+        await table.start()
+    }
+
+    package func close() async { await table.close() }
+
+    package func read<Value: Sendable>(_ body: @escaping @Sendable (StoredRows) throws -> Value) async throws -> Value {
+        try await table.read { try body(StoredRows(rows: $0)) }
+    }
+
+    /// Runs `decide` on the current rows and writes its changes atomically.
+    package func change<Answer: Sendable>(
+        _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer
+    ) async throws -> Answer {
+        let decide = terms?.applied(to: decide) ?? decide
+        return try await table.change { rows in
+            var draft = Draft(StoredRows(rows: rows), at: .now)
+            let answer = try decide(&draft)
+            return (try TableChange(draft.changes), answer)
+        }
+    }
+}
+
+extension Timestamp {
+    package static var now: Timestamp { Timestamp(Int64(Date().timeIntervalSince1970 * 1_000)) }
+}
+
+/// Rows of a table as values.
+package struct StoredRows: Rows {
+    let rows: TableRows
+
+    package func find<R: Row>(_ type: R.Type, _ id: String) throws -> R? {
+        try rows.document(R.kind, id).map { try Self.decode(type, $0) }
+    }
+
+    package func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
+        try rows.documents(R.kind, where: member, is: value).map { try Self.decode(type, $0) }
+    }
+
+    /// Rows of a type whose member has a number up to `limit`, the smallest first.
+    package func all<R: Row>(_ type: R.Type, where member: String, upTo limit: Int64, atMost count: Int) throws -> [R] {
+        try rows.documents(R.kind, where: member, upTo: limit, atMost: count).map { try Self.decode(type, $0) }
+    }
+
+    /// A page of rows of a type, ascending by id.
+    package func page<R: Row>(
+        _ type: R.Type, where filter: (member: String, value: String)? = nil, from start: Int = 0, atMost count: Int
+    ) throws -> [R] {
+        try rows.documents(R.kind, where: filter?.member, is: filter?.value ?? "", atMost: count, from: start)
+            .map { try Self.decode(type, $0) }
+    }
+
+    /// Rows that contain a word starting with each word of `text`. Matches in the name come first.
+    package func search<R: Row>(
+        _ type: R.Type, _ text: String, where filter: (member: String, value: String)? = nil, from start: Int = 0,
+        atMost count: Int
+    ) throws -> [R] {
+        let documents =
+            if let filter {
+                try rows.search(R.kind, text, where: filter.member, is: filter.value, atMost: count, from: start)
+            } else {
+                try rows.search(R.kind, text, atMost: count, from: start)
+            }
+        return try documents.map { try Self.decode(type, $0) }
+    }
+
+    private static func decode<R: Row>(_ type: R.Type, _ document: String) throws -> R {
+        try JSONDecoder().decode(type, from: Data(document.utf8))
+    }
+}
+
+extension TableChange {
+    fileprivate init(_ changes: some Sequence<(key: RowKey, value: (any Tenancy.Row)?)>) throws {
+        self.init(
+            try changes.map { key, row in
+                let document = try row.map { String(decoding: try $0.json(), as: UTF8.self) }
+                return Row(kind: key.kind, id: key.id, document: document)
+            })
+    }
+}

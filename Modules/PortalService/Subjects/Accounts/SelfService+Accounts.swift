@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Cryptography
+package import Primitives
+package import Tenancy
+
+extension SelfService {
+    package static let passwordLengthMin = 10
+
+    /// - Parameter host: Numeric address of the client.
+    package func register(name: String, email: String, password: String, from host: String) async throws -> Account {
+        guard allowsRegistration else {
+            throw TenancyRefusal.forbidden(needs: "an administrator: nobody registers alone")
+        }
+        try newcomers.use(host, at: .now)
+        let hash = try await hash(password, "password")
+        return try await store.change { [admins] in
+            try $0.register(name: name, email: email, passwordHash: hash, admins: admins)
+        }
+    }
+
+    private func hash(_ password: String, _ field: String) async throws -> String {
+        guard (Self.passwordLengthMin...1_000).contains(password.count) else {
+            throw TenancyRefusal.invalid(
+                field: field, "has to have \(Self.passwordLengthMin) to 1000 characters", validValue: "")
+        }
+        return try await passwords.hash(password)
+    }
+
+    /// nil when the email is unknown or the password wrong; both take the same time.
+    ///
+    /// - Parameter host: Numeric address of the client. After some failures it has to wait.
+    package func account(email: String, password: String, from host: String) async throws -> Account? {
+        let email = email.lowercased()
+        let guesser = "\(email) \(host)"
+        try guesses.check(guesser)
+        for name in [email, host] { try failures.check(name) }
+        let account = try await store.read { try $0.find(Account.self, email) }
+        guard try await passwords.matches(password, account?.passwordHash), let account, !account.isDisabled else {
+            guesses.count(guesser)
+            for name in [email, host] { failures.count(name) }
+            return nil
+        }
+        return account
+    }
+
+    /// The account of a user whom the identity provider authenticated. It is created at the first sign-in.
+    package func signIn(provedEmail email: String, name: String) async throws -> Account {
+        let account = try await store.change { [admins] in
+            try $0.signIn(provedEmail: email, name: name, admins: admins)
+        }
+        guard !account.isDisabled else { throw TenancyRefusal.forbidden(needs: "an account that is not shut out") }
+        return account
+    }
+
+    /// Ends the account's other sessions too.
+    ///
+    /// - Parameter session: Id of the token that asks.
+    /// - Returns: False when the old password is wrong.
+    package func changePassword(
+        of account: Account, from old: String, to new: String, keeping session: String?, host: String
+    ) async throws -> Bool {
+        guard try await self.account(email: account.email, password: old, from: host) != nil else { return false }
+        let hash = try await hash(new, "newPassword")
+        try await store.change { try $0.changePassword(of: account, hash: hash, keeping: session) }
+        return true
+    }
+
+    /// All accounts, sorted by email. Only platform administrators may ask.
+    package func accounts(from start: Int, atMost count: Int, for account: Account) async throws -> Page<Account> {
+        guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        let found = try await store.read { try $0.page(Account.self, from: start, atMost: count + 1) }
+        return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
+    }
+
+    package func editAccount(
+        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, by admin: Account
+    ) async throws -> Account {
+        try await store.change {
+            try $0.editAccount(email, isDisabled: isDisabled, isPlatformAdmin: isPlatformAdmin, by: admin)
+        }
+    }
+}
+
+// MARK: Tokens
+
+extension SelfService {
+    /// Makes a token and returns it: `myelin_ID_SECRET`. Only its hash is stored.
+    package func makeToken(
+        for account: Account, label: String, use: AccessToken.Use, expiresAt: Timestamp?
+    ) async throws -> String {
+        let (id, secret) = (Secret.random(count: 12), Secret.random(count: 32))
+        _ = try await store.change {
+            try $0.addToken(
+                id: id, secretHash: Secret.hash(secret), for: account, label: label, use: use, expiresAt: expiresAt)
+        }
+        return "myelin_\(id)_\(secret)"
+    }
+
+    /// A token's row and account; nil if the token is unknown, expired or meant for another use.
+    package func holder(of token: String, _ use: AccessToken.Use) async throws -> (
+        token: AccessToken, account: Account
+    )? {
+        let parts = token.split(separator: "_", omittingEmptySubsequences: false).map(String.init)
+        guard parts.count == 3, parts[0] == "myelin" else { return nil }
+        return try await store.read { rows in
+            guard let token = try rows.find(AccessToken.self, parts[1]), token.use == use,
+                token.expiresAt.map({ $0 > .now }) ?? true,
+                constantTimeEqual(token.secretHash.utf8, Secret.hash(parts[2]).utf8),
+                let account = try rows.find(Account.self, token.account), !account.isDisabled
+            else { return nil }
+            return (token, account)
+        }
+    }
+
+    package func tokens(of account: Account) async throws -> [AccessToken] {
+        try await store.read { try $0.apiTokens(of: account) }
+    }
+
+    package func revokeToken(_ id: String, by account: Account) async throws {
+        try await store.change { try $0.revokeToken(id, by: account) }
+    }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+
+/// A team, a topic and an application that a new user asks for in one step.
+package struct StartPlan: Sendable {
+    package let team, application: String
+    package let topic: TopicPlan
+
+    package init(team: String, application: String, topic: TopicPlan) {
+        (self.team, self.application, self.topic) = (team, application, topic)
+    }
+
+    package var topicName: String { topic.name.hasPrefix("\(team).") ? topic.name : "\(team).\(topic.name)" }
+
+    package struct Outlook: Sendable {
+        /// By the field that they are about.
+        package var refusals: [String: TenancyRefusal] = [:]
+        package var makesTeam = false
+        /// The topic that would be created; nil if the team has it already.
+        package var topic: OwnedTopic?
+    }
+
+    /// Simulates creating the team, the topic and the application, in that order, and stores nothing.
+    fileprivate func outlook(in rows: StoredRows, environment: String, for account: Account) throws -> Outlook {
+        var draft = Draft(rows, at: .now)
+        var outlook = Outlook()
+        outlook.makesTeam = try rows.find(Tenant.self, team) == nil || rows.role(of: account, in: team) == nil
+        if outlook.makesTeam {
+            outlook.refusals["team"] = try refusal { _ = try draft.createTenant(team, by: account) }
+        }
+        guard outlook.refusals.isEmpty else { return outlook }
+        if try rows.find(OwnedTopic.self, OwnedTopic.id(environment, topicName))?.tenant != team {
+            outlook.refusals["topic"] = try refusal {
+                outlook.topic = try draft.createTopic(topic, of: team, in: environment, by: account)
+            }
+        }
+        outlook.refusals["application"] = try refusal {
+            _ = try draft.createApplication(application, of: team, in: environment, by: account)
+        }
+        return outlook
+    }
+
+    private func refusal(_ decide: () throws -> Void) throws -> TenancyRefusal? {
+        do {
+            try decide()
+            return nil
+        } catch let refusal as TenancyRefusal {
+            return refusal
+        }
+    }
+}
+
+extension SelfService {
+    /// What waits for the account, where it belongs, and which of the first steps are done.
+    package func overview(for account: Account) async throws -> Overview {
+        try await store.read { try $0.overview(for: account) }
+    }
+
+    /// What would come of the plan. Nothing is stored.
+    package func outlook(of plan: StartPlan, in environment: String, for account: Account) async throws
+        -> StartPlan.Outlook
+    {
+        try await store.read { try plan.outlook(in: $0, environment: environment, for: account) }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Ledger
+internal import Logging
+internal import Metering
+internal import OrderedCollections
+internal import Primitives
+internal import Tenancy
+internal import Usage
+internal import UsageStore
+
+/// Stores the statements of a month whose usage is final. Any portal may do it; `Closing` lets one at a time.
+struct MonthCloser: Sendable {
+    private struct Delay: Error, CustomStringConvertible {
+        let month: Month
+        let reason: String
+        var description: String { "the month \(month) is not closed yet: \(reason)" }
+    }
+
+    /// How long a portal whose index lacks some of the month leaves the closing to portals that may have all of it.
+    private static let incompleteWaitMilliseconds = 3 * Day.milliseconds
+
+    let service: SelfService
+    private let attempt = Secret.random(count: 12)
+    private var store: TenancyStore { service.store }
+
+    init(service: SelfService) { self.service = service }
+
+    /// Opens the books if necessary, and closes the oldest open month if it is due.
+    func closeWhatIsFinal() async throws {
+        let spans = try await service.usageSpans()
+        let first = Day(spans.map(\.lowerBound).min() ?? .now).month
+        let (opensBooks, due) = try await store.read { rows in
+            var draft = Draft(rows, at: .now)
+            try draft.openBooks(from: first)
+            return (!draft.changes.isEmpty, try rows.monthToClose(at: .now))
+        }
+        if opensBooks { return try await store.change { try $0.openBooks(from: first) } }
+        guard let month = due, try await brokersConfirm(month.finalAt, spans) else { return }
+        for environment in service.environments { try await environment.usage.catchUp() }
+        let warnings = try await service.missingUsage(from: month.days.lowerBound)
+        let waitEnd = month.finalAt.advanced(byMilliseconds: Self.incompleteWaitMilliseconds)
+        if let warning = warnings.first, .now < waitEnd {
+            throw Delay(month: month, reason: "it is left to other portals until \(Day(waitEnd)). \(warning)")
+        }
+        do {
+            try await close(month, warnings: warnings)
+        } catch TenancyRefusal.conflict(let reason) {
+            throw Delay(month: month, reason: reason)
+        }
+    }
+
+    /// Closing cannot be undone, so it does not rest on this portal's clock alone: a broker must have reported since
+    /// `time`, unless there is no topic to report.
+    private func brokersConfirm(_ time: Timestamp, _ spans: [ClosedRange<Timestamp>]) async throws -> Bool {
+        if spans.contains(where: { $0.upperBound >= time }) { return true }
+        for environment in service.environments {
+            if try await environment.admin.topics().contains(where: { MeteredTopic.isMetered($0.name) }) {
+                return false
+            }
+        }
+        return true
+    }
+
+    private func close(_ month: Month, warnings: [String]) async throws {
+        guard let stale = try await store.change({ try $0.beginClosing(month, attempt: attempt) }) else { return }
+        for payer in stale {
+            try await store.change { try $0.discardStatement(of: payer, in: month, attempt: attempt) }
+        }
+        let tariff = try await service.tariff(of: month)
+        let metered = try await service.summedFlows(in: month.days).readings
+        for payer in try await service.bills(for: metered, under: tariff).map(\.tenant) {
+            let (bill, flows) = try await service.rate(payer, under: tariff)
+            // The unallocated flows come summed over the month, so they have no days.
+            let costs = payer == TenantFlow.unallocated ? nil : DailyCosts(bill, of: flows)
+            for part in StatementPart.parts(of: Statement(bill, of: flows), costs) {
+                try await store.change { try $0.store(part, of: bill, attempt: attempt) }
+            }
+        }
+        try await store.change { try $0.finishClosing(month, metered: metered, warnings: warnings, attempt: attempt) }
+        service.logger.notice(
+            "the month \(month) is closed\(warnings.isEmpty ? "" : ", although some usage is missing")")
+    }
+}

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Ledger
+internal import Tables
+package import Tenancy
+package import Usage
+internal import UsageStore
+
+/// Figures of one month, with the state of that month.
+package struct Monthly<Value: Sendable>: Sendable {
+    package var value: Value
+    package var tariff: Tariff
+    /// Sentences that say which usage is missing.
+    package var warnings: [String]
+}
+
+/// What one topic costs in a month, and which tenants pay for it.
+package struct TopicCost: Sendable {
+    package struct User: Sendable {
+        /// `tenant.name`; empty for storage and for users that are not applications.
+        package var application, payer: String
+        package var writtenByteCount, readByteCount, amount: Int64
+    }
+
+    /// The topic's items on the statements of all payers, sorted by payer.
+    package var items: [(payer: String, item: Statement.Item)]
+
+    /// The charges, without the owner's credit.
+    package var sum: Int64 { items.filter { $0.item.meter != .reuse }.reduce(0) { $0 + $1.item.amount } }
+    /// The owner's credit for what other tenants have read; zero or negative.
+    package var credit: Int64 { items.reduce(0) { $0 + $1.item.amount } - sum }
+
+    /// The charges by application, the largest first.
+    package var users: [User] {
+        Dictionary(grouping: items.filter { $0.item.meter != .reuse }) { [$0.item.application, $0.payer] }
+            .map { key, items in
+                func quantity(of meter: Meter) -> Int64 { items.first { $0.item.meter == meter }?.item.quantity ?? 0 }
+                return User(
+                    application: key[0], payer: key[1], writtenByteCount: quantity(of: .bytesIn),
+                    readByteCount: quantity(of: .bytesOut), amount: items.reduce(0) { $0 + $1.item.amount })
+            }
+            .sorted { ($1.amount, $0.application, $0.payer) < ($0.amount, $1.application, $1.payer) }
+    }
+}
+
+extension Month {
+    package static var current: Month { Day(.now).month }
+}
+
+// MARK: One tenant
+
+extension SelfService {
+    /// Platform administrators can also ask for a deleted tenant, and for `TenantFlow.unallocated`.
+    package func statement(of tenant: String, in month: Month, for account: Account) async throws -> Monthly<Statement>
+    {
+        let first = try await store.read { rows in
+            guard account.isPlatformAdmin, try rows.isInLedger(tenant) else {
+                return try rows.firstMonth(of: tenant, visibleTo: account)
+            }
+            return month
+        }
+        let tariff = try await tariff(of: month)
+        let statement = try await statement(of: tenant, under: tariff)
+        guard month >= first || statement.bill.isEmpty else {
+            throw TenancyRefusal.notFound("statement", name: "\(month)")
+        }
+        return try await monthly(statement, under: tariff)
+    }
+
+    /// The tenant's bills, the newest first: one for each open month, and those of closed months that are not empty.
+    package func bills(of tenant: String, for account: Account) async throws -> [Monthly<Bill>] {
+        let (first, books, stored) = try await store.read { rows in
+            (
+                try rows.firstMonth(of: tenant, visibleTo: account), try rows.books(at: .now),
+                try rows.all(Bill.self, where: "tenant", is: tenant)
+            )
+        }
+        var bills: [Monthly<Bill>] = []
+        for month in stride(from: Month.current, through: max(first, books.firstMonth), by: -1) {
+            let tariff = try await tariff(of: month)
+            let bill =
+                tariff.isClosed ? stored.first { $0.month == month } : try await rate(tenant, under: tariff).bill
+            if let bill { bills.append(try await monthly(bill, under: tariff)) }
+        }
+        return bills
+    }
+
+    /// Months that were closed in another currency count as free.
+    package func costs(
+        of tenant: String, in days: ClosedRange<Day>, for account: Account
+    ) async throws -> (trend: CostTrend, currency: Currency) {
+        guard days.count <= 366 else {
+            throw TenancyRefusal.invalid(
+                field: "from", "is more than a year before 'to'", validValue: "\(days.upperBound.month)-01")
+        }
+        let (first, books) = try await store.read {
+            (try $0.firstMonth(of: tenant, visibleTo: account), try $0.books(at: .now))
+        }
+        let start = max(first.days.lowerBound, books.firstMonth.days.lowerBound, days.previous.lowerBound).month
+        var months: [DailyCosts] = []
+        for month in stride(from: start, through: min(days.upperBound.month, .current), by: 1) {
+            let tariff = try await tariff(of: month)
+            guard tariff.currency == books.currency else { continue }
+            if tariff.isClosed {
+                months.append(try await store.read { try $0.storedStatement(of: tenant, under: tariff).1 })
+            } else {
+                let (bill, flows) = try await rate(tenant, under: tariff)
+                months.append(DailyCosts(bill, of: flows))
+            }
+        }
+        return (CostTrend(days, of: months), books.currency)
+    }
+
+    /// For the members of the tenant that owns the topic.
+    package func cost(
+        ofTopic name: String, in environment: String? = nil, during month: Month, for account: Account
+    ) async throws -> Monthly<TopicCost> {
+        let view = try await entry(of: name, in: environment, for: account)
+        let environment = try self.environment(environment)
+        guard view.role != nil else {
+            throw TenancyRefusal.forbidden(needs: "a role in the tenant that owns '\(name)'")
+        }
+        let owner = view.topic.tenant
+        let isVisible = try await store.read {
+            try account.isPlatformAdmin || month >= $0.firstMonth(of: owner, visibleTo: account)
+        }
+        let payers = try await flows(of: .topic(name), in: month.days, of: environment).map(\.payer) + [owner]
+        let tariff = try await tariff(of: month)
+        var cost = TopicCost(items: [])
+        for payer in Set(payers.map { $0.isEmpty ? TenantFlow.unallocated : $0 }).sorted() where isVisible {
+            cost.items += try await statement(of: payer, under: tariff).items
+                .filter { $0.topic == name && $0.environment == environment.name }.map { (payer, $0) }
+        }
+        return try await monthly(cost, under: tariff)
+    }
+
+    func tariff(of month: Month) async throws -> Tariff { try await store.read { try $0.tariff(of: month, at: .now) } }
+
+    /// Prices a payer's usage of an open month. The caller checks access.
+    func rate(_ payer: String, under tariff: Tariff) async throws -> (bill: Bill, flows: [TenantFlow]) {
+        let flows =
+            payer == TenantFlow.unallocated
+            ? try await summedFlows(in: tariff.month.days).filter(\.payer.isEmpty)
+            : try await flows(ofTenant: payer, in: tariff.month.days)
+        let readings = flows.readings[payer] ?? Readings()
+        return (try await store.read { try $0.bill(of: payer, for: readings, under: tariff) }, flows)
+    }
+
+    private func statement(of payer: String, under tariff: Tariff) async throws -> Statement {
+        if tariff.isClosed { return try await store.read { try $0.storedStatement(of: payer, under: tariff).0 } }
+        let (bill, flows) = try await rate(payer, under: tariff)
+        return Statement(bill, of: flows)
+    }
+
+    private func monthly<Value>(_ value: Value, under tariff: Tariff) async throws -> Monthly<Value> {
+        let warnings = tariff.isClosed ? tariff.warnings : try await missingUsage(from: tariff.month.days.lowerBound)
+        return Monthly(value: value, tariff: tariff, warnings: warnings)
+    }
+}
+
+// MARK: All tenants
+
+extension SelfService {
+    /// The bills that are not empty, sorted by payer. For platform administrators.
+    package func bills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
+        try account.checkKeepsBooks()
+        let tariff = try await tariff(of: month)
+        let bills =
+            tariff.isClosed
+            ? try await store.read { try $0.storedBills(of: month) }
+            : try await bills(for: try await summedFlows(in: month.days).readings, under: tariff)
+        return try await monthly(bills, under: tariff)
+    }
+
+    /// The statements of all payers as one CSV file. For platform administrators.
+    package func export(_ month: Month, as export: StatementExport, for account: Account) async throws -> String {
+        let bills = try await bills(in: month, for: account)
+        var text = export.header
+        for bill in bills.value { text += export.rows(of: try await statement(of: bill.tenant, under: bills.tariff)) }
+        return text
+    }
+
+    package func bills(for readings: [String: Readings], under tariff: Tariff) async throws -> [Bill] {
+        try await store.read { stored in
+            let tenants = try stored.rows.ids(Tenant.kind) + stored.rows.ids(Payer.kind)
+            return try stored.bills(for: readings, tenants: tenants, under: tariff)
+        }
+    }
+}
+
+extension StoredRows {
+    /// Whether the name can have a statement, even if no tenant has it any more.
+    fileprivate func isInLedger(_ name: String) throws -> Bool {
+        try name == TenantFlow.unallocated || payer(name) != nil
+            || !page(Bill.self, where: ("tenant", name), atMost: 1).isEmpty
+    }
+}

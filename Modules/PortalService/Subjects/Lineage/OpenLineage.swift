@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Ledger
+internal import PortalAPI
+package import Tenancy
+package import Text
+internal import Usage
+internal import UsageStore
+
+extension SelfService {
+    /// An OpenLineage `JobEvent` for each application that was seen in the last days, sorted by name.
+    ///
+    /// - Parameters:
+    ///   - tenant: Nil for all users of the cluster, which only platform administrators may see.
+    ///   - namespace: The namespace of the datasets; nil for the address of the cluster's first broker.
+    package func openLineageEvents(
+        of tenant: String?, in environment: String? = nil, dayCount: Int = 30, namespace: String? = nil,
+        for account: Account
+    ) async throws -> [JSONValue] {
+        let environment = try self.environment(environment)
+        if let tenant {
+            _ = try await store.read { try $0.tenant(tenant, for: account, as: .viewer) }
+        } else if !account.isPlatformAdmin {
+            throw TenancyRefusal.forbidden(needs: "a platform administrator")
+        }
+        let contacts = try await environment.usage.read { usage in
+            try usage.contacts(of: tenant.map { .principals(prefix: "\($0).") } ?? .all)
+        }
+        let start = Day(.now).advanced(by: 1 - dayCount).start
+        let edges = (contacts.edges(.read) + contacts.edges(.write)).filter {
+            $0.isOneApplication && $0.lastSeen >= start
+        }
+        let namespace = if let namespace { namespace } else { try await environment.datasetNamespace() }
+        return try await store.read { rows in
+            try Dictionary(grouping: edges, by: \.principal).sorted { $0.key < $1.key }.map { user, edges in
+                OpenLineageJob(
+                    name: user, tenant: try rows.tenant(prefixing: user), environment: environment.name, edges: edges
+                ).event(datasetNamespace: namespace)
+            }
+        }
+    }
+}
+
+extension ClusterEnvironment {
+    /// OpenLineage names a Kafka cluster by one bootstrap address. This takes the one that applications are given.
+    fileprivate func datasetNamespace() async throws -> String {
+        let endpoints = try await admin.clusterInfo().brokers.flatMap(\.endpoints)
+        guard let endpoint = endpoints.first(where: { $0.securityProtocol.hasPrefix("SASL") }) ?? endpoints.first
+        else { throw ClusterTrouble.unable(environment: name, because: "it has no broker") }
+        return "kafka://\(endpoint.host):\(endpoint.port)"
+    }
+}
+
+/// An application with all its edges. Brokers see no runs, so it is reported as static lineage.
+private struct OpenLineageJob {
+    private static let producer: JSONValue = "urn:myelin:portal"
+    private static let specification = "https://openlineage.io/spec"
+
+    let name: String
+    let tenant: String
+    let environment: String
+    let edges: [LineageEdge]
+
+    func event(datasetNamespace: String) -> JSONValue {
+        func datasets(_ direction: LineageEdge.Direction) -> JSONValue {
+            .array(
+                edges.filter { $0.direction == direction }.map {
+                    ["namespace": .string(datasetNamespace), "name": .string($0.topic)]
+                })
+        }
+        return [
+            "eventTime": .string(Moment(edges.map(\.lastSeen).max() ?? .now).text), "producer": Self.producer,
+            "schemaURL": .string("\(Self.specification)/2-0-2/OpenLineage.json#/$defs/JobEvent"),
+            "job": ["namespace": .string("myelin-\(environment)"), "name": .string(name), "facets": facets],
+            "inputs": datasets(.read), "outputs": datasets(.write),
+        ]
+    }
+
+    private var facets: JSONValue {
+        let type: JSONValue = ["processingType": "STREAMING", "integration": "MYELIN", "jobType": "JOB"]
+        let owners: JSONValue = ["owners": [["name": .string("team:\(tenant)")]]]
+        return JSONValue(omittingEmpty: [
+            "jobType": facet("JobTypeJobFacet", version: "2-0-4", type),
+            "ownership": tenant.isEmpty ? nil : facet("OwnershipJobFacet", version: "1-0-1", owners),
+        ])
+    }
+
+    private func facet(_ name: String, version: String, _ members: JSONValue) -> JSONValue {
+        members.adding([
+            "_producer": Self.producer,
+            "_schemaURL": .string("\(Self.specification)/facets/\(version)/\(name).json#/$defs/\(name)"),
+        ])
+    }
+}

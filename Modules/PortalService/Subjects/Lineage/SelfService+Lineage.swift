@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+package import Metering
+package import Tenancy
+package import Usage
+internal import UsageStore
+
+/// An edge of the lineage, as one account may see it.
+package struct SeenLink: Sendable {
+    package let link: LineageGraph.Link
+    /// The tenant whose application the user is; empty for any other user.
+    package let userTenant: String
+    /// The tenant that owns the topic; empty if none does.
+    package let topicTenant: String
+    /// What went over the edge in the period; nil if the account may not see it.
+    package let traffic: Traffic?
+
+    package var edge: LineageEdge { link.edge }
+}
+
+package struct TopicLineage: Sendable {
+    package let topic: OwnedTopic
+    /// The period of the volumes.
+    package let days: ClosedRange<Day>
+    /// Nearest first.
+    package let links: [SeenLink]
+    /// For each other topic and each user, the link by which it was first reached.
+    package let firstLinks: [SeenLink]
+    package let isTruncated: Bool
+
+    package var producers: [SeenLink] { links.filter { $0.link.distance == -1 } }
+    package var consumers: [SeenLink] { links.filter { $0.link.distance == 1 } }
+}
+
+/// The applications and topics that break if a topic is deleted.
+package struct TopicImpact: Sendable {
+    package let producers: [SeenLink]
+    /// Direct and indirect ones, each with the edge by which the topic's data first reaches it. Nearest first.
+    package let consumers: [SeenLink]
+    /// The topics that those consumers write, likewise.
+    package let topics: [SeenLink]
+    /// The tenants of all these, sorted by name.
+    package let tenants: [Tenant]
+    package let isTruncated: Bool
+}
+
+extension SelfService {
+    package static let lineageDepthMax = 10
+    fileprivate static let linkCountMax = 1_000
+
+    /// The owner's members see all of it. A tenant that uses the topic sees where the data comes from, and where its
+    /// own applications take it.
+    ///
+    /// - Parameters:
+    ///   - dayCount: The period of the volumes, today included. Edges that were last seen earlier are listed too.
+    ///   - depth: How many applications in a row to follow, upstream and downstream.
+    package func lineage(
+        of name: String, in environment: String? = nil, dayCount: Int = 30, depth: Int = 2, for account: Account
+    ) async throws -> TopicLineage {
+        let view = try await entry(of: name, in: environment, for: account)
+        let environment = try self.environment(environment)
+        let tenants = try await store.read { try $0.tenantNames(of: account) }
+        if view.role == nil { try await requireUse(of: view.topic, in: environment, byOneOf: tenants) }
+        let graph = try await environment.lineage(of: name, upstream: depth, downstream: depth) {
+            view.role != nil || tenants.contains($0.tenantPrefix)
+        }
+        let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
+        let links = try await seen(graph, of: name, over: days, in: environment, for: account)
+        let first = Set(graph.firstLinks(besides: name))
+        return TopicLineage(
+            topic: view.topic, days: days, links: links, firstLinks: links.filter { first.contains($0.link) },
+            isTruncated: graph.isTruncated)
+    }
+
+    /// For the members of the topic's owner.
+    ///
+    /// - Parameter dayCount: The period of the volumes, today included.
+    package func impact(
+        of name: String, in environment: String? = nil, dayCount: Int = 30, for account: Account
+    ) async throws -> TopicImpact {
+        let environment = try self.environment(environment)
+        try await catalog(name, in: environment)
+        try await store.read { _ = try $0.ownedTopic(name, in: environment.name, for: account, as: .viewer) }
+        let graph = try await environment.lineage(of: name, upstream: 0, downstream: Self.linkCountMax)
+        let sources = try await environment.lineage(of: name, upstream: 1, downstream: 0)
+        let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
+        let first = Set(graph.firstLinks(besides: name))
+        let reached = try await seen(graph, of: name, over: days, in: environment, for: account)
+            .filter { first.contains($0.link) }
+        let producers = try await seen(sources, of: name, over: days, in: environment, for: account)
+            .filter { $0.edge.direction == .write }
+        let names = Set((producers + reached).flatMap { [$0.userTenant, $0.topicTenant] })
+        return TopicImpact(
+            producers: producers, consumers: reached.filter { $0.edge.direction == .read },
+            topics: reached.filter { $0.edge.direction == .write },
+            tenants: try await store.read { rows in try names.sorted().compactMap { try rows.find(Tenant.self, $0) } },
+            isTruncated: graph.isTruncated)
+    }
+
+    /// Refuses unless an application of one of the tenants has access to the topic, or was seen using it.
+    private func requireUse(
+        of topic: OwnedTopic, in environment: ClusterEnvironment, byOneOf tenants: Set<String>
+    ) async throws {
+        let granted = try await store.read { try $0.access(to: topic).map(\.application) }
+        let seen = try await environment.usage.read { try $0.contacts(of: .topic(topic.name)).map(\.principal) }
+        guard (granted + seen).contains(where: { tenants.contains($0.tenantPrefix) }) else {
+            throw TenancyRefusal.forbidden(needs: "a role in a tenant that owns or uses topic '\(topic.name)'")
+        }
+    }
+
+    /// Adds the tenants and the volumes. Beyond the topic's own edges, a volume is for the tenants at its two ends.
+    private func seen(
+        _ graph: LineageGraph, of topic: String, over days: ClosedRange<Day>, in environment: ClusterEnvironment,
+        for account: Account
+    ) async throws -> [SeenLink] {
+        let ends = try await store.read { rows in
+            try graph.links.map { link in
+                let user = try rows.tenant(prefixing: link.edge.principal)
+                let owner = try rows.owner(ofTopic: link.edge.topic, in: environment.name)
+                let isOwn = try [user, owner].contains { try rows.role(of: account, in: $0) != nil }
+                return (link: link, user: user, owner: owner, showsVolume: isOwn || link.edge.topic == topic)
+            }
+        }
+        let flows = try await environment.usage.read { usage in
+            try Set(ends.filter(\.showsVolume).map(\.link.edge.topic)).flatMap {
+                try usage.flows(of: .topic($0), in: days)
+            }
+        }
+        let flowsOfUser = Dictionary(grouping: flows, by: \.principal)
+        return ends.map { link, user, owner, showsVolume in
+            SeenLink(
+                link: link, userTenant: user, topicTenant: owner,
+                traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil)
+        }
+    }
+}
+
+extension ClusterEnvironment {
+    fileprivate func lineage(
+        of topic: String, upstream: Int, downstream: Int,
+        showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
+    ) async throws -> LineageGraph {
+        try await usage.read { usage in
+            try LineageGraph(
+                around: topic, upstream: upstream, downstream: downstream, linkCountMax: SelfService.linkCountMax,
+                showsConsumer: showsConsumer
+            ) { node in
+                switch node {
+                case .topic(let name): try usage.contacts(of: .topic(name))
+                case .user(let name): try usage.contacts(of: .principal(name))
+                }
+            }
+        }
+    }
+}
+
+extension StoredRows {
+    /// The tenants that the account is a member of.
+    func tenantNames(of account: Account) throws -> Set<String> {
+        Set(try all(Member.self, where: "account", is: account.email).map(\.tenant))
+    }
+}
+
+extension String {
+    /// What precedes the first dot of a name; empty if it has no dot.
+    var tenantPrefix: String { contains(".") ? String(prefix { $0 != "." }) : "" }
+}
+
+extension LineageGraph.Node {
+    /// What people are shown.
+    package var name: String {
+        switch self {
+        case .topic(let name): name
+        case .user(let name): name.isEmpty ? "(unknown)" : name
+        }
+    }
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+package import Tenancy
+
+extension SelfService {
+    /// The latest retirement of a topic, which may have ended; nil if there is none.
+    package func retirement(of topic: String, in environment: String? = nil, for account: Account) async throws
+        -> Retirement?
+    {
+        let environment = try self.environment(environment)
+        try await catalog(topic, in: environment)
+        return try await store.read { try $0.retirement(of: topic, in: environment.name, for: account, as: .viewer) }
+    }
+
+    /// Newest first.
+    ///
+    /// - Parameter tenant: Nil for all tenants of the account, and for everything if it is a platform administrator.
+    package func retirements(of tenant: String? = nil, for account: Account) async throws -> [Retirement] {
+        try await store.read { rows in
+            let all =
+                try rows.tenantNames(of: account, only: tenant)?.sorted()
+                .flatMap { try rows.all(Retirement.self, where: "tenant", is: $0) }
+                ?? rows.page(Retirement.self, atMost: .max)
+            return try all.filter { try $0.state != .removing && rows.role(of: account, in: $0) != nil }
+                .sorted { $0.createdAt > $1.createdAt }
+        }
+    }
+
+    package func retireTopic(
+        _ name: String, in environment: String? = nil, schedule: Retirement.Schedule = Retirement.Schedule(),
+        by account: Account
+    ) async throws -> Retirement {
+        let environment = try self.environment(environment)
+        try await catalog(name, in: environment)
+        let earlier = try await store.read { rows in
+            _ = try rows.ownedTopic(name, in: environment.name, for: account, as: .admin)
+            return try rows.retirements(of: name, in: environment.name)
+        }
+        let baseline = try await environment.baseline(of: name)
+        let id = Secret.random(count: 12)
+        return try await settled { draft in
+            // The baseline may have the rules of a retirement that has ended since.
+            guard try draft.retirements(of: name, in: environment.name) == earlier else {
+                throw TenancyRefusal.conflict("an earlier retirement of topic '\(name)' has just changed: try again")
+            }
+            return try draft.retireTopic(
+                id: id, name, in: environment.name, schedule: schedule, baseline: baseline, by: account)
+        }
+    }
+
+    /// - Parameter step: The step that the caller has seen. If the retirement has moved on, nothing is changed.
+    package func advanceRetirement(
+        of topic: String, from step: Retirement.Step?, in environment: String? = nil, by account: Account
+    ) async throws -> Retirement {
+        let environment = try self.environment(environment).name
+        return try await settled { draft in
+            if let step, try draft.retirement(of: topic, in: environment, for: account, as: .admin)?.step != step {
+                throw TenancyRefusal.conflict("the retirement of topic '\(topic)' has moved on: look at it again")
+            }
+            return try draft.advanceRetirement(of: topic, in: environment, by: account)
+        }
+    }
+
+    package func keepTopic(_ name: String, in environment: String? = nil, by account: Account) async throws
+        -> Retirement
+    {
+        let environment = try self.environment(environment).name
+        return try await settled { try $0.keepTopic(name, in: environment, by: account) }
+    }
+
+    /// Returns when the topic exists again. A worker then copies the records, and opens it to clients.
+    package func restoreTopic(_ name: String, in environment: String? = nil, by account: Account) async throws
+        -> Retirement
+    {
+        let environment = try self.environment(environment)
+        // A client may have created a topic of that name, which the catalogue does not have yet.
+        try await catalog(name, in: environment)
+        return try await settled { try $0.restoreTopic(name, in: environment.name, by: account) }
+    }
+
+    package func deleteArchive(of topic: String, in environment: String? = nil, by account: Account) async throws {
+        let environment = try self.environment(environment).name
+        _ = try await settled { try $0.deleteArchive(of: topic, in: environment, by: account) }
+    }
+
+    private func settled(
+        _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Retirement
+    ) async throws -> Retirement {
+        let retirement = try await store.change(decide)
+        return try await settle(retirement) ?? retirement
+    }
+
+    /// Applies a retirement's step to the cluster, and starts the step's time.
+    ///
+    /// - Returns: The row as it is then; nil if it is gone.
+    @discardableResult
+    func settle(_ retirement: Retirement) async throws -> Retirement? {
+        // The deny rules must outlive the topic, or a record could arrive that the archive lacks.
+        if retirement.step == .deleted, let id = retirement.entry?.id,
+            let topic = try await store.read({ try $0.find(OwnedTopic.self, id) }), topic.state == .removing
+        {
+            do {
+                try await provisioner.settle(topic)
+            } catch let trouble as ClusterTrouble {
+                try await store.change { try $0.postpone(retirement, because: "\(trouble)") }
+                throw trouble
+            }
+        }
+        try await provisioner.settle(retirement)
+        return try await store.change { try $0.note(.enforced, of: retirement) }
+    }
+}
+
+extension StoredRows {
+    /// The retirements that any use of their topics would end.
+    func watchedRetirements(in environment: String) throws -> [Retirement] {
+        try retirements(at: Retirement.Step.watched, in: environment)
+    }
+
+    func retirements(at steps: [Retirement.Step], in environment: String) throws -> [Retirement] {
+        try steps.flatMap { try all(Retirement.self, where: "step", is: $0.rawValue) }
+            .filter { $0.environment == environment }
+    }
+}

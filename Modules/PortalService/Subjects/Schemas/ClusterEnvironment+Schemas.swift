@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+internal import Text
+internal import WireProtocol
+
+extension ClusterEnvironment {
+    /// How long a page waits for the registry if it can be shown without the answer.
+    static let registryTimeout = Duration.seconds(2)
+
+    /// Has all rights. Requests on behalf of a user read through `VisibleRegistry`.
+    var registry: RegistryClient { RegistryClient(admin) }
+
+    /// Runs `ask`, and cancels it at the deadline.
+    package func askRegistry<Answer: Sendable>(
+        until deadline: ContinuousClock.Instant = .now + registryTimeout,
+        _ ask: @escaping @Sendable () async throws -> Answer
+    ) async throws -> Answer {
+        try await withThrowingTaskGroup(of: Answer.self) { group in
+            let late = ClusterTrouble.unable(environment: name, because: "its schema registry does not answer")
+            group.addTask(operation: ask)
+            group.addTask {
+                try await Task.sleep(until: deadline)
+                throw late
+            }
+            defer { group.cancelAll() }
+            guard let answer = try await group.next() else { throw late }
+            return answer
+        }
+    }
+
+    /// Where applications reach the registry; nil if it has no HTTP listener or does not answer.
+    package func registryURL() async -> String? {
+        let url = try? await askRegistry { try await registry.url() }
+        return url?.isEmpty == false ? url : nil
+    }
+
+    /// False if the cluster has never stored a schema, or its brokers are too old to have a registry.
+    func hasRegistry() async throws -> Bool {
+        do throws(RPCError) {
+            _ = try await admin.describeTopic(RegistryRecord.topic)
+            _ = try await admin.registry(.with { ($0.method, $0.path) = ("GET", "/") })
+            return true
+        } catch {
+            guard [.notFound, .notSupported, .unknownMethod].contains(error.code) else { throw error }
+            return false
+        }
+    }
+
+    /// Permanently deletes the subjects of a deleted topic, with their configs, modes and associations, so that a
+    /// later topic of the same name starts afresh. What other schemas or topics use stays, as does everything in a
+    /// read-only registry.
+    func deleteSubjects(of topic: String) async throws {
+        guard try await hasRegistry() else { return }
+        try await deleteAssociations(of: topic)
+        for subject in RecordPart.allCases.map({ $0.subject(of: topic) }) {
+            // The config goes before the versions: with an alias in it, the deletions would reach another subject.
+            guard try await delete(["mode", subject.rawValue]), try await delete(["config", subject.rawValue]) else {
+                continue
+            }
+            let path = ["subjects", subject.rawValue]
+            if try await purge(path) { continue }
+            for number in try await registry.versionNumbers(of: subject, includingDeleted: true).reversed() {
+                try await purge(path + ["versions", "\(number)"])
+            }
+        }
+    }
+
+    private func deleteAssociations(of topic: String) async throws {
+        func associations(_ path: String...) async throws -> [Association] {
+            try JSONFields.elements(of: await registry.call("GET", ["associations", "resources"] + path))
+                .map { try Association(resource: $0, link: $0) }
+        }
+        for id in Set(try await associations("-", topic).map(\.resourceID)) {
+            // Clients choose the id, so another topic's associations may have it too.
+            guard try await associations(id).allSatisfy({ $0.topic == topic }) else { continue }
+            _ = try await delete(["associations", "resources", id])
+        }
+    }
+
+    /// The registry deletes permanently only what was soft-deleted before.
+    @discardableResult
+    private func purge(_ path: [String]) async throws -> Bool {
+        guard try await delete(path) else { return false }
+        return try await delete(path, query: [("permanent", "true")])
+    }
+
+    /// - Returns: False if the registry keeps the resource, because it is in use or read-only.
+    private func delete(_ path: [String], query: [(String, String)] = []) async throws -> Bool {
+        do {
+            _ = try await registry.call("DELETE", path, query: query)
+            return true
+        } catch let refusal as RegistryRefusal where [404, 409, 422].contains(refusal.status) {
+            return refusal.status == 404
+        }
+    }
+}
+
+// MARK: Archives
+
+extension ClusterEnvironment {
+    /// A topic's subjects and the versions that they refer to, as the text of a `RegistryDump`; nil if it has none.
+    func schemas(of topic: String) async throws -> String? {
+        guard try await hasRegistry() else { return nil }
+        var dump = try await dump(of: RecordPart.allCases.map { $0.subject(of: topic) })
+        var known = Set(dump.versions.map(\.key))
+        var pending = dump.versions.flatMap(\.referencedKeys)
+        while let key = pending.popLast() {
+            guard known.insert(key).inserted else { continue }
+            let version = try await registry.version(key, includingDeleted: true)
+            dump.versions.append(version)
+            pending += version.referencedKeys
+        }
+        return dump.subjects.isEmpty ? nil : dump.json.text
+    }
+
+    /// Imports what the registry lacks of `schemas(of:)`. The ids stay the same, since records name them.
+    func restoreSchemas(_ text: String?) async throws {
+        guard let text else { return }
+        let source = try RegistryDump(JSONValue(parsing: text))
+        let plan = ImportPlan(from: source, to: try await dump(of: source.subjects.sorted()))
+        if let conflict = plan.conflicts.first {
+            throw ClusterTrouble.unable(
+                environment: name,
+                because: "version \(conflict.key.number) of '\(conflict.key.subject)' cannot be restored: "
+                    + conflict.reason)
+        }
+        try await registry.perform(plan)
+    }
+
+    private func dump(of subjects: [SubjectName]) async throws -> RegistryDump {
+        var dump = RegistryDump()
+        for subject in subjects {
+            dump.versions += try await registry.versions(of: subject, includingDeleted: true)
+            dump.configs[subject] = try await registry.ownConfig(of: subject)
+            dump.modes[subject] = try await registry.ownMode(of: subject)
+        }
+        return dump
+    }
+}

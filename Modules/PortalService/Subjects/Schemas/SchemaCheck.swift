@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import SchemaRegistry
+
+/// What would follow from registering a proposed schema.
+package struct SchemaCheck: Sendable {
+    /// Why the level forbids the schema.
+    package struct Objection: Sendable {
+        /// The newest version that conflicts with it; nil if only the registry knows the cause.
+        package let version: Int32?
+        package let reasons: [Incompatibility]
+    }
+
+    /// The users of a topic that a change would break, and why.
+    package struct Breakage: Sendable {
+        package let reasons: [Incompatibility]
+        package let applications: [TopicUser]
+        /// Consumer groups, by id.
+        package var groups: [String] = []
+    }
+
+    package let level: CompatibilityLevel
+    /// nil if the proposal would be the first version.
+    package let latestNumber: Int32?
+    /// The version that has this schema already. Registering it again changes nothing.
+    package let existingNumber: Int32?
+    /// From the latest version to the proposal.
+    package let diff: SchemaDiff
+    /// nil if the level allows the schema.
+    package var objection: Objection?
+    /// Set if programs that still use the latest version could not read data written with the proposal.
+    package var readers: Breakage?
+    /// Set if programs that use the proposal could not read data written with the latest version.
+    package var writers: Breakage?
+}
+
+/// An application that may read or write a topic.
+package struct TopicUser: Hashable, Sendable {
+    package let application: String
+    package let tenant: String
+    /// How to reach the tenant; empty if it has named no way.
+    package let contact: String
+
+    package init(application: String, tenant: String, contact: String) {
+        (self.application, self.tenant, self.contact) = (application, tenant, contact)
+    }
+}

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import RegistryClient
+package import SchemaRegistry
+package import Tenancy
+internal import Text
+
+// MARK: Reading schemas
+
+extension SelfService {
+    /// The registry of a topic's environment, as far as the account may read it.
+    package func registry(of topic: OwnedTopic, for account: Account) throws -> VisibleRegistry {
+        VisibleRegistry(environment: try environment(topic.environment), store: store, account: account)
+    }
+
+    /// The topic's row, if the account may change its schemas.
+    package func topicForSchemaChange(_ name: String, in environment: String?, by account: Account) async throws
+        -> OwnedTopic
+    {
+        let environment = try self.environment(environment).name
+        let topic = try await store.read { try $0.ownedTopic(name, in: environment, for: account, as: .developer) }
+        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        return topic
+    }
+}
+
+// MARK: Changing schemas
+
+extension SelfService {
+    /// How far back a check looks for the version that a transitive level objects to.
+    private static let comparedVersionCountMax = 100
+
+    /// Tells whether the subject's level allows a schema, and whom it would break. Changes nothing.
+    package func check(
+        _ proposal: SchemaDefinition, as part: RecordPart, of name: String, in environment: String?, by account: Account
+    ) async throws -> SchemaCheck {
+        let topic = try await topicForSchemaChange(name, in: environment, by: account)
+        let registry = try registry(of: topic, for: account)
+        let client = registry.environment.registry
+        return try await translatingRefusals {
+            try await client.requireNoAlias(part.subject(of: name))
+            let schema = try await registry.parse(proposal)
+            let subject = try await registry.subject(part, of: name, recent: 1)
+            let verdict = try await client.check(proposal, in: subject.name)
+            var latest: ParsedSchema?
+            if let version = subject.recent.first { latest = try await registry.parseOwn(version) }
+            var check = SchemaCheck(
+                level: subject.level, latestNumber: subject.numbers.last,
+                existingNumber: verdict.isCompatible
+                    ? try await client.version(of: proposal, in: subject.name)?.number : nil,
+                diff: SchemaDiff(from: latest?.readableText ?? "", to: schema.readableText))
+            if !verdict.isCompatible {
+                check.objection = try await objection(to: schema, in: subject, verdict, registry)
+            }
+            if let latest, check.existingNumber == nil {
+                check.readers = try await breakage(.read, of: topic, latest.incompatibilities(readingDataOf: schema))
+                check.writers = try await breakage(.write, of: topic, schema.incompatibilities(readingDataOf: latest))
+            }
+            return check
+        }
+    }
+
+    /// Registers a schema, unless the subject has it already, and returns its version.
+    package func register(
+        _ proposal: SchemaDefinition, as part: RecordPart, of name: String, in environment: String?, by account: Account
+    ) async throws -> SchemaVersion {
+        let topic = try await topicForSchemaChange(name, in: environment, by: account)
+        let registry = try registry(of: topic, for: account)
+        let (client, subject) = (registry.environment.registry, part.subject(of: name))
+        return try await translatingRefusals {
+            try await client.requireNoAlias(subject)
+            _ = try await registry.parse(proposal)
+            _ = try await client.register(proposal, in: subject)
+            if let version = try await client.version(of: proposal, in: subject) { return version }
+            return try await registry.version(VersionKey(subject, SchemaVersion.latest))
+        }
+    }
+
+    package func editRules(
+        _ edit: SchemaRulesEdit, for part: RecordPart, of name: String, in environment: String?, by account: Account
+    ) async throws {
+        let topic = try await topicForSchemaChange(name, in: environment, by: account)
+        let cluster = try self.environment(topic.environment)
+        let (client, subject) = (cluster.registry, part.subject(of: name))
+        let current = try await cluster.topic(name, readers: false).settings
+        var change = TopicEdit()
+        if let validation = edit.validation, validation != SchemaValidation(of: part, in: current) {
+            change.settings = validation.settings(for: part)
+            let result = SchemaValidation(of: part, in: current.merging(change.settings) { $1 })
+            guard result == validation else {
+                throw TenancyRefusal.invalid(
+                    field: "validation", "cannot differ in depth from that of the values", validValue: result.rawValue)
+            }
+            if validation != .off, try await client.versionNumbers(of: subject).isEmpty {
+                throw TenancyRefusal.invalid(
+                    field: "validation", "needs a schema first: without one, no event would pass", validValue: "")
+            }
+        }
+        if let target = edit.deadLetterTopic, target != current[SchemaValidation.deadLetterSetting, default: ""] {
+            change.settings[SchemaValidation.deadLetterSetting] = target
+        }
+        if !change.settings.isEmpty { _ = try await updateTopic(name, in: environment, change, by: account) }
+        // Setting the level that the subject inherits would detach it from the registry's default.
+        guard let level = edit.level, try await client.config(of: subject).level != level else { return }
+        try await translatingRefusals { try await client.setConfig(of: subject, to: SubjectConfig(level: level)) }
+    }
+
+    /// The registry's messages carry paths only as prose, so the reasons are computed again from the versions.
+    private func objection(
+        to schema: ParsedSchema, in subject: TopicSubject, _ verdict: RegistryClient.Verdict,
+        _ registry: VisibleRegistry
+    ) async throws -> SchemaCheck.Objection {
+        for number in subject.numbers.suffix(subject.level.isTransitive ? Self.comparedVersionCountMax : 1).reversed() {
+            let earlier = try await registry.parseOwn(
+                registry.version(VersionKey(subject.name, number)))
+            let reasons = subject.level.incompatibilities(of: schema, after: earlier)
+            if !reasons.isEmpty { return SchemaCheck.Objection(version: number, reasons: reasons) }
+        }
+        return SchemaCheck.Objection(
+            version: nil, reasons: verdict.messages.map { Incompatibility(kind: "REFUSED", path: "", message: $0) })
+    }
+
+    /// The readers or the writers of a topic; nil if there are no reasons for them to break.
+    private func breakage(
+        _ operation: TopicAccess.Operation, of topic: OwnedTopic, _ reasons: [Incompatibility]
+    ) async throws -> SchemaCheck.Breakage? {
+        guard !reasons.isEmpty else { return nil }
+        let applications = try await store.read { try $0.users(of: topic, thatMay: operation) }
+        guard operation == .read else { return SchemaCheck.Breakage(reasons: reasons, applications: applications) }
+        let groups = try await environment(topic.environment).topic(topic.name, readers: true).readers.map(\.group)
+        return SchemaCheck.Breakage(reasons: reasons, applications: applications, groups: groups)
+    }
+
+    /// Reports what is wrong with a proposal as the portal's own refusals, which forms show beside their fields.
+    private func translatingRefusals<Answer>(_ body: () async throws -> Answer) async throws -> Answer {
+        do {
+            return try await body()
+        } catch let error as ParseError {
+            throw TenancyRefusal.invalid(field: "schema", "is not a valid schema: \(error)", validValue: "")
+        } catch let refusal as RegistryRefusal where [409, 422].contains(refusal.status) {
+            throw TenancyRefusal.conflict(refusal.message)
+        }
+    }
+}
+
+extension RegistryClient {
+    /// The registry would apply a change to the subject that the alias names, which may be another tenant's.
+    fileprivate func requireNoAlias(_ subject: SubjectName) async throws {
+        guard let alias = try await config(of: subject).alias, !alias.isEmpty else { return }
+        throw TenancyRefusal.conflict("subject '\(subject)' is an alias of '\(alias)': change the schema there")
+    }
+}
+
+extension StoredRows {
+    /// The applications with granted access, then the owner's own, which may use every topic with their prefix.
+    fileprivate func users(of topic: OwnedTopic, thatMay operation: TopicAccess.Operation) throws -> [TopicUser] {
+        let granted = try access(to: topic).filter { $0.operation == operation && $0.state != .removing }
+            .compactMap { try find(ClientApplication.self, ClientApplication.id(topic.environment, $0.application)) }
+        let own = try all(ClientApplication.self, where: "tenant", is: topic.tenant).filter {
+            $0.environment == topic.environment && topic.name.hasPrefix("\($0.tenant).") && !granted.contains($0)
+        }
+        return try (granted + own).filter { $0.state != .removing }.map {
+            TopicUser(application: $0.user, tenant: $0.tenant, contact: try find(Tenant.self, $0.tenant)?.contact ?? "")
+        }
+    }
+
+    /// The brokers write dead letters with their own rights, so a tenant may direct them only to a topic of its own.
+    func checkDeadLetterTopic(in settings: [String: String], of topic: OwnedTopic) throws {
+        guard let name = settings[SchemaValidation.deadLetterSetting], !name.isEmpty else { return }
+        let owner = try find(OwnedTopic.self, OwnedTopic.id(topic.environment, name))?.tenant
+        // A topic that does not exist yet can be named, so that pipelines may create the two in any order.
+        guard owner.map({ $0 == topic.tenant }) ?? name.hasPrefix("\(topic.tenant).") else {
+            throw TenancyRefusal.invalid(
+                field: SchemaValidation.deadLetterSetting, "has to be a topic of tenant '\(topic.tenant)'",
+                validValue: "")
+        }
+    }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RegistryClient
+package import SchemaRegistry
+internal import Tenancy
+internal import Text
+
+/// The part of an environment's schema registry that one account may read.
+///
+/// The registry lets the portal read everything. So every path by which a user can choose a subject is checked here:
+/// its name, an alias, a reference, and the schema id in a record.
+package struct VisibleRegistry: Sendable {
+    package let environment: ClusterEnvironment
+    let store: TenancyStore
+    let account: Account
+
+    private var client: RegistryClient { environment.registry }
+
+    private func requireVisible(_ subject: SubjectName) async throws {
+        guard try await store.read({ try $0.showsSchemas(of: subject.topic(), in: environment.name, to: account) })
+        else {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(subject.topic())'")
+        }
+    }
+
+    /// - Parameter count: How many of the most recent versions to fetch.
+    package func subject(_ part: RecordPart, of topic: String, recent count: Int) async throws -> TopicSubject {
+        let name = part.subject(of: topic)
+        try await requireVisible(name)
+        let numbers = try await client.versionNumbers(of: name)
+        var recent: [SchemaVersion] = []
+        for number in numbers.suffix(count).reversed() { recent.append(try await version(VersionKey(name, number))) }
+        let level = try await client.config(of: name).level ?? .backward
+        return TopicSubject(part: part, name: name, level: level, numbers: numbers, recent: recent)
+    }
+
+    package func version(_ key: VersionKey, includingDeleted: Bool = false) async throws -> SchemaVersion {
+        try await requireVisible(key.subject)
+        let version = try await client.version(key, includingDeleted: includingDeleted)
+        // If the subject is an alias, the registry has answered with a version of another one.
+        if version.subject != key.subject { try await requireVisible(version.subject) }
+        return version
+    }
+
+    /// Parses a schema if the account may read all that it refers to, directly or not. Comparing a schema, or decoding
+    /// with it, reveals the contents of its references.
+    ///
+    /// - Throws: The same refusal for a hidden reference and for a missing one.
+    func parse(_ definition: SchemaDefinition, in context: ContextName = .default) async throws -> ParsedSchema {
+        var pending = definition.references.map { $0.key(in: context) }
+        var checked: Set<VersionKey> = []
+        while let key = pending.popLast() {
+            guard checked.insert(key).inserted else { continue }
+            guard checked.count <= SchemaLimits().referenceCountMax else {
+                throw ParseError("The schema refers to more than \(SchemaLimits().referenceCountMax) others.")
+            }
+            guard let version = try await visibleVersion(key) else {
+                throw TenancyRefusal.invalid(
+                    field: "references",
+                    "needs version \(key.number) of '\(key.subject)', which does not exist or which you may not see",
+                    validValue: "")
+            }
+            pending += version.referencedKeys
+        }
+        return try await client.parse(definition, in: context)
+    }
+
+    /// Parses a version for the owner or a reader of its own topic. As in the registry itself, they may read what it
+    /// refers to: the author's right to the references was checked when it was registered.
+    func parseOwn(_ version: SchemaVersion) async throws -> ParsedSchema {
+        try await client.parse(version.definition, in: version.subject.context)
+    }
+
+    /// The schema that a record of `topic` names; nil unless it is under a subject that the account may read.
+    func schema(_ tag: SchemaTag, in topic: String) async throws -> ParsedSchema? {
+        guard let id = try await id(tag) else { return nil }
+        let uses = try await client.call("GET", ["schemas", "ids", "\(id)", "versions"], query: [("deleted", "true")])
+        for use in try JSONFields.elements(of: uses).map(JSONFields.init) {
+            guard let subject = try use.text("subject"), let number: Int32 = try use.integer("version"),
+                let version = try await visibleVersion(VersionKey(SubjectName(subject), number))
+            else { continue }
+            guard version.subject.topic() == topic else {
+                return try await parse(version.definition, in: version.subject.context)
+            }
+            return try await parseOwn(version)
+        }
+        return nil
+    }
+
+    private func id(_ tag: SchemaTag) async throws -> SchemaID? {
+        switch tag {
+        case .id(let id): return id
+        case .guid(let guid):
+            let ids = try JSONFields.elements(of: await client.call("GET", ["schemas", "guids", "\(guid)", "ids"]))
+            let found = ids.first { $0["context"]?.stringValue == ContextName.default.rawValue }
+            return found?["id"].flatMap { Int32($0.text) }.map(SchemaID.init(rawValue:))
+        }
+    }
+
+    private func visibleVersion(_ key: VersionKey) async throws -> SchemaVersion? {
+        do {
+            return try await version(key, includingDeleted: true)
+        } catch is TenancyRefusal {
+            return nil
+        } catch let refusal as RegistryRefusal where refusal.status < 500 {
+            return nil
+        }
+    }
+}
+
+extension StoredRows {
+    /// Like the catalogue, the schemas of open and internal topics are for every account. Those of other topics are
+    /// for the owner and for tenants with access. A subject without a topic belongs to the tenant of its prefix.
+    fileprivate func showsSchemas(of name: String, in environment: String, to account: Account) throws -> Bool {
+        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else {
+            return try name.contains(".") ? isMember(account, of: name) : account.isPlatformAdmin
+        }
+        if [.open, .internal].contains(topic.classification) { return true }
+        return try role(of: account, in: topic.tenant) != nil
+            || access(to: topic).contains { try $0.state == .ready && isMember(account, of: $0.application) }
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+package import Tenancy
+internal import Transport
+internal import UsageStore
+
+extension SelfService {
+    package func createTenant(
+        _ name: String, costCentre: String = "", contact: String = "", by account: Account
+    ) async throws -> Tenant {
+        // A tenant gets all resources with its prefix, so it must not take over existing topics or users.
+        for environment in environments where !account.isPlatformAdmin {
+            guard let found = try await environment.firstName(beginningWith: "\(name).") else { continue }
+            throw TenancyRefusal.conflict(
+                "cluster '\(environment.name)' has the \(found) already: a platform administrator has to create '\(name)'"
+            )
+        }
+        // The tenant's first record is to be counted. Where a cluster does not answer, the worker starts it later.
+        for environment in environments { try? await environment.usage.startMetering() }
+        return try await store.change {
+            try $0.createTenant(name, costCentre: costCentre, contact: contact, by: account)
+        }
+    }
+
+    /// Replaces a tenant's quota in every environment. For the platform's administrators.
+    package func setQuota(_ quota: TenantQuota, of tenant: String, by account: Account) async throws {
+        let names = environments.map(\.name)
+        let rows = try await store.change { draft in
+            try draft.setQuota(quota, of: tenant, by: account)
+            return try names.compactMap { try draft.requestQuota(of: tenant, in: $0) }
+        }
+        for row in rows { try await provisioner.settle(row) }
+    }
+
+    /// Sorted by email.
+    package func members(of tenant: String, for account: Account) async throws -> [Member] {
+        try await store.read { try $0.members(of: tenant, for: account) }
+    }
+
+    /// - Parameter role: nil takes the membership away.
+    package func setRole(_ role: TenantRole?, of email: String, in tenant: String, by account: Account) async throws {
+        try await store.change { try $0.setRole(role, of: email, in: tenant, by: account) }
+    }
+
+    /// The tenants that the account belongs to, sorted by name.
+    package func tenants(of account: Account) async throws -> [Tenant] {
+        try await store.read { rows in
+            try rows.all(Member.self, where: "account", is: account.email).compactMap {
+                try rows.find(Tenant.self, $0.tenant)
+            }
+        }
+    }
+
+    package func tenant(_ name: String, for account: Account, as role: TenantRole = .viewer) async throws -> Tenant {
+        try await store.read { try $0.tenant(name, for: account, as: role) }
+    }
+
+    package func updateTenant(
+        _ name: String, costCentre: String?, contact: String?, by account: Account
+    ) async throws -> Tenant {
+        try await store.change {
+            try $0.updateTenant(name, costCentre: costCentre, contact: contact, by: account)
+        }
+    }
+
+    package func deleteTenant(_ name: String, by account: Account) async throws {
+        try await store.change { draft in
+            // The ledger must know the tenant before it goes, and then that it has gone, for its last statement.
+            try draft.notePayer(name)
+            try draft.deleteTenant(name, by: account)
+            try draft.notePayer(name)
+        }
+    }
+
+    package func hasTenant(_ name: String) async throws -> Bool {
+        try await store.read { try $0.find(Tenant.self, name) != nil }
+    }
+
+    /// Nil if the account has no role in the tenant.
+    package func role(of account: Account, in tenant: String) async throws -> TenantRole? {
+        try await store.read { try $0.role(of: account, in: tenant) }
+    }
+}

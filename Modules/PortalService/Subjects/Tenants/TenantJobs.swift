@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tables
+internal import Tenancy
+
+extension Job {
+    package static let quotas = Job.inEachEnvironment { worker, environment in
+        var watch = QuotaWatch(worker.provisioner, environment: environment.name)
+        await worker.repeating("quotas", seconds: 1) { try await watch.requestOutdated() }
+    }
+}
+
+/// Requests a cluster's quotas anew where they differ from the tenants' rows: after a tenant was slowed or deleted, or
+/// when the environment is new.
+private struct QuotaWatch {
+    private static let batchCount = 200
+
+    private let provisioner: Provisioner
+    private let environment: String
+    /// The documents that were last found to agree. Comparing them costs far less than decoding them every second.
+    private var agreed: [String] = []
+
+    init(_ provisioner: Provisioner, environment: String) {
+        self.provisioner = provisioner
+        self.environment = environment
+    }
+
+    mutating func requestOutdated() async throws {
+        let (documents, outdated) = try await provisioner.store.read { [agreed, environment] stored in
+            let documents = try stored.rows.documents(Tenant.kind) + stored.rows.documents(ClusterQuota.kind)
+            return (documents, documents == agreed ? [] : try stored.outdatedQuotas(in: environment))
+        }
+        guard !outdated.isEmpty else { return agreed = documents }
+        let rows = try await provisioner.store.change { [environment] draft in
+            try outdated.prefix(Self.batchCount).compactMap { try draft.requestQuota(of: $0, in: environment) }
+        }
+        for row in rows { try await provisioner.settle(row) }
+    }
+}
+
+extension StoredRows {
+    /// The tenants whose `ClusterQuota` does not say what their effective quota says, sorted.
+    fileprivate func outdatedQuotas(in environment: String) throws -> [String] {
+        let wanted = Dictionary(
+            uniqueKeysWithValues: try page(Tenant.self, atMost: .max).map { ($0.name, $0.effectiveQuota) })
+        let requested = Dictionary(
+            uniqueKeysWithValues: try all(ClusterQuota.self, where: "environment", is: environment).map {
+                ($0.tenant, $0.limits)
+            })
+        return Set(wanted.keys).union(requested.keys)
+            .filter { wanted[$0, default: TenantQuota()] != requested[$0, default: TenantQuota()] }.sorted()
+    }
+}

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import PortalAPI
+package import Tenancy
+internal import WireProtocol
+
+/// A topic as its cluster has it.
+package struct LiveTopic: Sendable {
+    package var partitionCount: Int
+    package var replicationFactor: Int
+    /// The total size of the leaders' logs.
+    package var byteCount: Int64
+    /// All settings, defaults included, by their Kafka names.
+    package var settings: [String: String]
+    /// The names of the settings that the topic overrides, sorted.
+    package var ownSettings: [String]
+    /// nil if records are kept for ever.
+    package var retentionMilliseconds: Int64?
+    /// Groups that read it, by id.
+    package var readers: [TopicReader] = []
+}
+
+/// A consumer group, and how far behind it is in a topic.
+package struct TopicReader: Sendable {
+    package var group: String
+    /// The group's state as Kafka names it, for example `Stable`.
+    package var state: String
+    /// nil where it is not known.
+    package var recordLag: Int64?
+    package var timeLagMilliseconds: Int64?
+}
+
+/// Why a topic cannot simply be created.
+package struct TopicViolation: Codable, Hashable, Sendable {
+    /// `name`, `partitions`, a setting.
+    package var field: String
+    package var message: String
+    /// A value that would be accepted; empty if the portal cannot suggest one.
+    package var validValue: String
+    /// Whether the platform's administrators may make an exception.
+    package var isNegotiable: Bool
+
+    package var refusal: TenancyRefusal { .invalid(field: field, message, validValue: validValue) }
+}
+
+extension TopicViolation {
+    /// nil for a refusal that is not about the topic's name, partitions or settings.
+    init?(_ refusal: TenancyRefusal) {
+        switch refusal {
+        case .invalid(let field, let message, let validValue):
+            self.init(field: field, message: message, validValue: validValue, isNegotiable: false)
+        case .alreadyExists(_, let name):
+            self.init(field: "name", message: "'\(name)' exists already", validValue: "", isNegotiable: false)
+        case .notFound, .forbidden, .conflict: return nil
+        }
+    }
+}
+
+// MARK: Reading
+
+extension ClusterEnvironment {
+    /// - Parameter readers: Whether to fetch the lag of the topic's consumer groups too.
+    package func topic(_ name: String, readers: Bool) async throws -> LiveTopic {
+        async let lags = readers ? admin.groupLag(topics: [name]) : []
+        let topic = try await admin.describeTopic(name)
+        let own = topic.configs.filter { $0.origin == .topic }.map(\.name)
+        let settings = Dictionary(topic.configs.compactMap { config in config.value.map { (config.name, $0) } }) { $1 }
+        let retention = settings["retention.ms"].flatMap { Int64($0) } ?? -1
+        var live = LiveTopic(
+            partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
+            byteCount: topic.partitions.reduce(0) { $0 + max(0, $1.byteCount) }, settings: settings, ownSettings: own,
+            retentionMilliseconds: retention < 0 || settings["cleanup.policy"] == "compact" ? nil : retention)
+        live.readers = try await lags.compactMap { TopicReader($0, of: name) }
+        return live
+    }
+}
+
+extension TopicReader {
+    /// nil if the group has neither a committed offset nor an assignment in the topic.
+    fileprivate init?(_ lag: Admin.GroupLag, of topic: String) {
+        let partitions = lag.partitions.filter {
+            $0.topic == topic && ($0.committedOffset != nil || !$0.memberID.isEmpty)
+        }
+        guard !partitions.isEmpty else { return nil }
+        let records = partitions.compactMap(\.recordLag)
+        self.init(
+            group: lag.groupID, state: lag.state, recordLag: records.isEmpty ? nil : records.reduce(0, +),
+            timeLagMilliseconds: partitions.compactMap(\.timeLagMilliseconds).max())
+    }
+}
+
+// MARK: Changing
+
+extension OwnedTopic: Provisionable {
+    /// Creates the topic, updates it if it exists already, or deletes it, according to the row's state.
+    package func apply(to environment: ClusterEnvironment) async throws {
+        guard state != .removing else {
+            try await environment.ignoring(.notFound) { () async throws(RPCError) in
+                for outcome in try await environment.admin.deleteTopics([name]) { _ = try outcome.checked() }
+            }
+            return try await environment.deleteSubjects(of: name)
+        }
+        do throws(RPCError) {
+            try await environment.create(self, ignoresPolicies: exception != nil)
+        } catch {
+            guard error.code == .alreadyExists else { throw error }
+            try await environment.adjust(name, partitionCount: partitionCount, settings)
+        }
+    }
+
+    /// The settings to send to the cluster, including `myelin.owner`.
+    fileprivate var configs: [Admin.ConfigSetting] {
+        var settings = settings.filter { !$0.value.isEmpty }
+        settings["myelin.owner"] = tenant
+        return settings.sorted { $0.key < $1.key }.map { name, value in .with { ($0.name, $0.value) = (name, value) } }
+    }
+}
+
+extension ClusterEnvironment {
+    /// The policies that a new topic would break.
+    ///
+    /// - Throws: `TenancyRefusal` for errors that no approval can waive, such as an unknown setting.
+    package func violations(of topic: OwnedTopic) async throws -> [TopicViolation] {
+        do throws(RPCError) {
+            try await create(topic, validateOnly: true, ignoresPolicies: true)
+        } catch {
+            switch error.code {
+            case .alreadyExists: throw TenancyRefusal.alreadyExists("topic", name: topic.name)
+            // The replication factor is the cluster's default, so too few brokers must be alive.
+            case .invalidRequest where error.reason == "INVALID_REPLICATION_FACTOR":
+                throw ClusterTrouble.unable(environment: name, because: error.message)
+            case .invalidRequest, .refused: throw Self.refusal(of: error, settings: topic.settings)
+            default: throw error
+            }
+        }
+        return try await violations(of: topic.name, partitionCount: topic.partitionCount, topic.configs)
+    }
+
+    private func violations(
+        of topic: String, partitionCount: Int32, _ configs: [Admin.ConfigSetting]
+    ) async throws(RPCError) -> [TopicViolation] {
+        let count = partitionCount == 0 ? nil : partitionCount
+        return try await admin.testTopic(name: topic, partitions: count, settings: configs).map {
+            TopicViolation(
+                field: $0.subject, message: $0.message, validValue: $0.validValue, isNegotiable: $0.subject != "name")
+        }
+    }
+
+    /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
+    private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
+        let field = settings.keys.sorted().first { error.message.contains($0) } ?? "partitions"
+        return .invalid(
+            field: field, [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". "), validValue: "")
+    }
+
+    fileprivate func create(
+        _ topic: OwnedTopic, validateOnly: Bool = false, ignoresPolicies: Bool
+    ) async throws(RPCError) {
+        let new = Admin.NewTopic.with {
+            ($0.name, $0.partitionCount, $0.configs) = (topic.name, topic.partitionCount, topic.configs)
+        }
+        let outcomes = try await admin.createTopics([new], validateOnly: validateOnly, ignoresPolicies: ignoresPolicies)
+        for outcome in outcomes { _ = try outcome.checked() }
+    }
+
+    /// Has the cluster validate an edit without applying it.
+    ///
+    /// - Throws: `TenancyRefusal` that names the broken rule or the invalid setting.
+    func check(_ edit: TopicEdit, of topic: String) async throws {
+        do throws(RPCError) {
+            try await adjust(topic, partitionCount: edit.partitionCount ?? 0, edit.settings, validateOnly: true)
+        } catch {
+            guard error.code != .notFound else {
+                throw TenancyRefusal.conflict("cluster '\(name)' no longer has topic '\(topic)': delete it here too")
+            }
+            guard [.invalidRequest, .refused].contains(error.code) else { throw error }
+            let live = try await admin.describeTopic(topic)
+            var settings = Dictionary(
+                live.configs.filter { $0.origin == .topic }.map { ($0.name, $0.value ?? "") }
+            ) { $1 }
+            settings.merge(edit.settings) { $1 }
+            let configs = settings.filter { !$0.value.isEmpty }.map { name, value in
+                Admin.ConfigSetting.with { ($0.name, $0.value) = (name, value) }
+            }
+            let count = edit.partitionCount ?? Int32(clamping: live.partitions.count)
+            let violation = try? await violations(of: topic, partitionCount: count, configs).first {
+                edit.settings[$0.field] != nil || $0.field == "partitions" && edit.partitionCount != nil
+            }
+            throw violation?.refusal ?? Self.refusal(of: error, settings: edit.settings)
+        }
+    }
+
+    /// - Parameter settings: Only those to change. An empty value restores the default.
+    func adjust(
+        _ name: String, partitionCount: Int32, _ settings: [String: String], validateOnly: Bool = false
+    ) async throws(RPCError) {
+        let configs = settings.sorted { $0.key < $1.key }.map { name, value in
+            Admin.ConfigAlteration.with {
+                ($0.name, $0.operation, $0.value) = (name, value.isEmpty ? .delete : .set, value)
+            }
+        }
+        let known = try await admin.describeTopic(name).partitions.count
+        // The cluster refuses a partition count that is not higher than the current one.
+        let partitions = validateOnly || partitionCount > known ? partitionCount : 0
+        guard !configs.isEmpty || partitions != 0 else { return }
+        _ = try await admin.alterTopic(
+            name, configs: configs, partitions: partitions == 0 ? nil : partitions, validateOnly: validateOnly)
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+
+/// A topic as its page shows it.
+package struct TopicView: Sendable {
+    package var topic: OwnedTopic
+    /// nil if the topic has no known owner.
+    package var owner: Tenant?
+    /// The account's role in the owning tenant; nil if the account may see only the catalogue entry.
+    package var role: TenantRole?
+    /// Whether the account may see records: a member of the owner, or of a tenant whose applications read them.
+    package var showsRecords = false
+    /// The access granted to applications of other tenants. Empty unless the account is a member of the owner.
+    package var access: [TopicAccess] = []
+    /// nil while the cluster does not answer, or has no such topic.
+    package var live: LiveTopic?
+
+    /// Whether the account may change the topic and its schemas.
+    package var mayEdit: Bool { role ?? .viewer >= .developer }
+}
+
+extension SelfService {
+    /// The catalogue, which every account may see. It is sorted by name, or by relevance for a search.
+    package func topics(
+        search: String = "", tenant: String? = nil, from start: Int = 0, atMost count: Int = 50
+    ) async throws -> Page<OwnedTopic> {
+        let found = try await store.read {
+            try $0.topics(search: search, tenant: tenant, from: start, atMost: count + 1)
+        }
+        return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
+    }
+
+    /// What the catalogue knows of a topic, without `live`.
+    package func entry(of name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
+        let environment = try self.environment(environment)
+        try await catalog(name, in: environment)
+        return try await store.read { try $0.view(of: name, in: environment.name, for: account) }
+    }
+
+    package func topic(_ name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
+        var view = try await entry(of: name, in: environment, for: account)
+        view.live = try? await self.environment(environment).topic(name, readers: view.role != nil)
+        return view
+    }
+
+    /// The latest records, newest first. Refused unless the account may see the topic's records.
+    package func records(
+        of name: String, in environment: String? = nil, for account: Account, atMost count: Int = 20
+    ) async throws -> [SeenRecord] {
+        let environment = try self.environment(environment)
+        let view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
+        guard view.showsRecords else {
+            throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'")
+        }
+        let records = try await environment.latestRecords(of: view.topic, atMost: count)
+        let display = await RecordDisplay(
+            for: records, of: view.topic, registry: try registry(of: view.topic, for: account))
+        return records.map(display.seen)
+    }
+
+    /// The result of asking for a new topic.
+    package enum TopicOutcome: Sendable {
+        case created(OwnedTopic)
+        /// The topic breaks a policy, so a platform administrator has to approve it.
+        case asked(ApprovalRequest)
+    }
+
+    /// Creates a topic, or asks the platform's administrators for it if it breaks rules that they may set aside.
+    package func createTopic(
+        _ plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
+    ) async throws -> TopicOutcome {
+        let environment = try self.environment(environment)
+        let planned = try await planned(plan, of: tenant, in: environment, by: account)
+        let violations = try await environment.violations(of: planned)
+        if let violation = violations.first(where: { !$0.isNegotiable }) { throw violation.refusal }
+        guard violations.isEmpty else {
+            let id = Secret.random(count: 12)
+            let request = try await store.change {
+                try $0.requestTopic(
+                    id: id, plan, violations: violations.map(\.message), of: tenant, in: environment.name, by: account)
+            }
+            guard request.state == .approved, case .topic(let topic, _) = request.subject else {
+                return .asked(request)
+            }
+            return .created(try await provisioner.settled(topic))
+        }
+        let topic = try await store.change { try $0.createTopic(plan, of: tenant, in: environment.name, by: account) }
+        return .created(try await provisioner.settled(topic))
+    }
+
+    /// The rules that a planned topic breaks; empty if it would be created without approval.
+    ///
+    /// - Parameter tenant: If it does not exist yet, the check assumes that the account creates it first.
+    package func violations(
+        of plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
+    ) async throws -> [TopicViolation] {
+        let environment = try self.environment(environment)
+        do {
+            return try await environment.violations(
+                of: try await planned(plan, of: tenant, in: environment, by: account))
+        } catch let refusal as TenancyRefusal {
+            guard let violation = TopicViolation(refusal) else { throw refusal }
+            return [violation]
+        }
+    }
+
+    private func planned(
+        _ plan: TopicPlan, of tenant: String, in environment: ClusterEnvironment, by account: Account
+    ) async throws -> OwnedTopic {
+        try await store.read {
+            var draft = Draft($0, at: .now)
+            if try draft.find(Tenant.self, tenant) == nil { _ = try draft.createTenant(tenant, by: account) }
+            let topic = try draft.plannedTopic(plan, of: tenant, in: environment.name, by: account)
+            try $0.checkDeadLetterTopic(in: plan.settings, of: topic)
+            return topic
+        }
+    }
+
+    package func updateTopic(
+        _ name: String, in environment: String? = nil, _ edit: TopicEdit, by account: Account
+    ) async throws -> OwnedTopic {
+        let environment = try self.environment(environment)
+        if edit.partitionCount != nil || !edit.settings.isEmpty {
+            try await store.read {
+                let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)
+                try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
+            }
+            try await environment.check(edit, of: name)
+        }
+        let topic = try await store.change { try $0.updateTopic(name, in: environment.name, edit, by: account) }
+        return try await provisioner.settled(topic)
+    }
+
+    package func deleteTopic(_ name: String, in environment: String? = nil, by account: Account) async throws {
+        let environment = try self.environment(environment)
+        let topic = try await store.change { try $0.deleteTopic(name, in: environment.name, by: account) }
+        try await provisioner.settle(topic)
+    }
+
+    /// Applies a topic's row to its cluster, and returns the row as it is then.
+    package func settled(_ topic: OwnedTopic) async throws -> OwnedTopic { try await provisioner.settled(topic) }
+}
+
+extension StoredRows {
+    fileprivate func topics(
+        search: String, tenant: String?, from start: Int, atMost count: Int
+    ) throws -> [OwnedTopic] {
+        let filter = tenant.map { (member: "tenant", value: $0) }
+        // What has no letter or digit cannot be looked for.
+        guard search.contains(where: { $0.isLetter || $0.isNumber }) else {
+            return try page(OwnedTopic.self, where: filter, from: start, atMost: count)
+        }
+        return try self.search(OwnedTopic.self, search, where: filter, from: start, atMost: count)
+    }
+
+    fileprivate func view(of name: String, in environment: String, for account: Account) throws -> TopicView {
+        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else {
+            throw TenancyRefusal.notFound("topic", name: name)
+        }
+        var view = TopicView(topic: topic, owner: try find(Tenant.self, topic.tenant))
+        view.role = try role(of: account, in: topic.tenant)
+        let access = try access(to: topic)
+        view.showsRecords =
+            try view.role != nil
+            || access.contains {
+                try $0.operation == .read && $0.state == .ready && isMember(account, of: $0.application)
+            }
+        if view.role != nil { view.access = access }
+        return view
+    }
+
+    func access(to topic: OwnedTopic) throws -> [TopicAccess] {
+        try all(TopicAccess.self, where: "topic", is: topic.name).filter { $0.environment == topic.environment }
+    }
+
+    /// Whether the account belongs to the tenant whose prefix `name` has.
+    func isMember(_ account: Account, of name: String) throws -> Bool {
+        try role(of: account, in: String(name.prefix { $0 != "." })) != nil
+    }
+}

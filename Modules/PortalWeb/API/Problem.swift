@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import HTTPTypes
+internal import Hummingbird
+internal import MyelinClient
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+internal import SchemaRegistry
+internal import Tables
+internal import Tenancy
+internal import Transport
+internal import UsageStore
+internal import WireProtocol
+
+/// An error with the HTTP response that reports it.
+struct Problem: Error {
+    private(set) var details: ProblemDetails
+    private let headers: [String: String]
+
+    init(_ status: HTTPTypes.HTTPResponse.Status, _ detail: String, headers: [String: String] = [:]) {
+        details = ProblemDetails(title: status.reasonPhrase, status: status.code, detail: detail)
+        self.headers = headers
+    }
+
+    init(field: String, _ rule: String, validValue: String?) {
+        self.init(.unprocessableContent, "'\(field)' \(rule)")
+        (details.field, details.rule) = (field, rule)
+        details.validValue = validValue.flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    /// The response to a request that the listener refuses before routing, whether for a page or for the API.
+    static func answer(_ status: Int, _ reason: String) -> Transport.HTTPResponse {
+        let known: [HTTPTypes.HTTPResponse.Status] = [.badRequest, .contentTooLarge, .serviceUnavailable]
+        let problem = Problem(known.first { $0.code == status } ?? .internalServerError, reason)
+        let body = (try? problem.details.json()) ?? Data()
+        return Transport.HTTPResponse(status: status, contentType: "application/problem+json", body: Array(body))
+    }
+
+    func response() throws -> Response {
+        var response = Response(
+            status: .init(code: details.status), headers: [.contentType: "application/problem+json"],
+            body: ResponseBody(byteBuffer: ByteBuffer(bytes: try details.json())))
+        for (name, value) in headers {
+            if let name = HTTPField.Name(name) { response.headers[name] = value }
+        }
+        return response
+    }
+}
+
+// Maps errors to HTTP statuses.
+extension Problem {
+    /// nil for an unexpected error, whose details must not reach the client.
+    init?(_ error: any Error) {
+        switch error {
+        case let problem as Problem: self = problem
+        case let refusal as TenancyRefusal: self.init(refusal)
+        case let refusal as TooManyUses:
+            self.init(
+                .tooManyRequests, "too many requests: the next one is answered in \(refusal.seconds) s",
+                headers: ["retry-after": "\(refusal.seconds)"])
+        case let refusal as TooBusy:
+            self.init(
+                .serviceUnavailable, "too many people sign in at this moment: try again in \(refusal.seconds) s",
+                headers: ["retry-after": "\(refusal.seconds)"])
+        case is StaleVersion:
+            self.init(.preconditionFailed, "it was changed meanwhile: read it again, and send the new ETag as If-Match")
+        case is ReusedKey:
+            self.init(
+                .unprocessableContent, "another request was sent with this Idempotency-Key: take a new one for each")
+        case let trouble as ClusterTrouble:
+            self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case let refusal as RegistryRefusal where refusal.status == 404: self.init(.notFound, refusal.message)
+        case let refusal as RegistryRefusal where refusal.status >= 500:
+            self.init(
+                .serviceUnavailable, "the schema registry cannot answer now: \(refusal)", headers: ["retry-after": "5"])
+        case let trouble as TableError:
+            self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case let trouble as UsageUnavailable:
+            self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case let error as RPCError where error.isRetryable || error.code == .deadlineExceeded:
+            self.init(.serviceUnavailable, "the cluster does not answer: \(error)", headers: ["retry-after": "5"])
+        case let error as ClientError where error.isRetriable || error.reason == .timedOut:
+            self.init(.serviceUnavailable, "the cluster does not answer: \(error)", headers: ["retry-after": "5"])
+        case let error as HTTPError: self.init(error.status, error.body ?? error.status.reasonPhrase)
+        default: return nil
+        }
+    }
+
+    private init(_ refusal: TenancyRefusal) {
+        switch refusal {
+        case .notFound(let what, let name): self.init(.notFound, "there is no \(what) '\(name)'")
+        case .alreadyExists(let what, let name): self.init(.conflict, "there is \(what) '\(name)' already")
+        case .forbidden(let needed): self.init(.forbidden, "this needs \(needed)")
+        case .invalid(let field, let message, let validValue):
+            self.init(field: field, message, validValue: validValue)
+        case .conflict(let message): self.init(.conflict, message)
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+
+/// What a handler gives back: a status and, mostly, a body.
+protocol Reply: Sendable {
+    /// Every status and body that this type can produce, for the OpenAPI document.
+    static var kinds: [ReplyKind] { get }
+    func response() throws -> Response
+}
+
+struct ReplyKind: Sendable {
+    let status: HTTPResponse.Status
+    let body: (any APIBody.Type)?
+    var mediaType = "application/json"
+}
+
+extension Response {
+    fileprivate init(_ status: HTTPResponse.Status, _ body: some APIBody, version: String? = nil) throws {
+        self.init(
+            status: status, headers: [.contentType: "application/json", .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: ByteBuffer(bytes: try body.json())))
+        if let version { headers[.eTag] = "\"\(version)\"" }
+    }
+
+    fileprivate init(_ text: String, as contentType: String) {
+        self.init(
+            status: .ok, headers: [.contentType: contentType, .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+    }
+}
+
+struct OK<Body: APIBody>: Reply {
+    let body: Body
+    /// Sent as the ETag, which a later edit can pass in `If-Match`.
+    let version: String?
+
+    init(_ body: Body, version: String? = nil) { (self.body, self.version) = (body, version) }
+
+    static var kinds: [ReplyKind] { [ReplyKind(status: .ok, body: Body.self)] }
+    func response() throws -> Response { try Response(.ok, body, version: version) }
+}
+
+struct Created<Body: APIBody>: Reply {
+    let body: Body
+    init(_ body: Body) { self.body = body }
+
+    static var kinds: [ReplyKind] { [ReplyKind(status: .created, body: Body.self)] }
+    func response() throws -> Response { try Response(.created, body) }
+}
+
+/// The request is stored, but waits for an approval or for the cluster.
+struct Accepted<Body: APIBody>: Reply {
+    let body: Body
+    init(_ body: Body) { self.body = body }
+
+    static var kinds: [ReplyKind] { [ReplyKind(status: .accepted, body: Body.self)] }
+    func response() throws -> Response { try Response(.accepted, body) }
+}
+
+struct Done: Reply {
+    static let kinds = [ReplyKind(status: .noContent, body: nil)]
+    func response() -> Response { Response(status: .noContent) }
+}
+
+/// A file that a browser saves.
+struct CSVFile: Reply {
+    /// Has no characters that need quoting in a header.
+    let name: String
+    let text: String
+
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "text/csv")]
+
+    func response() -> Response {
+        var response = Response(text, as: "text/csv; charset=utf-8")
+        response.headers[.contentDisposition] = "attachment; filename=\"\(name)\""
+        return response
+    }
+}
+
+/// Metrics in the Prometheus text format.
+struct MetricsText: Reply {
+    let text: String
+
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "text/plain")]
+    func response() -> Response { Response(text, as: "text/plain; version=0.0.4; charset=utf-8") }
+}
+
+enum Either<First: Reply, Second: Reply>: Reply {
+    case first(First)
+    case second(Second)
+
+    static var kinds: [ReplyKind] { First.kinds + Second.kinds }
+
+    func response() throws -> Response {
+        switch self {
+        case .first(let reply): try reply.response()
+        case .second(let reply): try reply.response()
+        }
+    }
+}
+
+extension List {
+    init<Value>(_ page: Page<Value>, _ item: (Value) throws -> Item) rethrows {
+        try self.init(items: page.items.map(item), next: page.next.map { "\($0)" })
+    }
+}

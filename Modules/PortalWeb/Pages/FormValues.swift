@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Hummingbird
+internal import Tenancy
+
+/// What a browser sent in a query or a form, by name.
+package struct FormValues: Sendable {
+    private var values: [String: String]
+    /// Whether the browser asks for a preview, which must change nothing.
+    package private(set) var isPreview = false
+
+    /// - Parameter text: As browsers encode forms: `a=1&b=two+words`.
+    package init(_ text: String) {
+        // Malformed input counts as an empty form.
+        values = (try? URLEncodedFormDecoder().decode([String: String].self, from: text)) ?? [:]
+        // A button beside a field takes the value that the portal has proposed for it.
+        if let taken = values.removeValue(forKey: "take")?.split(separator: "=", maxSplits: 1), taken.count == 2 {
+            values[String(taken[0])] = String(taken[1])
+            isPreview = true
+        }
+        if values.removeValue(forKey: "preview") != nil { isPreview = true }
+    }
+
+    package subscript(_ name: String) -> String {
+        get { values[name] ?? "" }
+        set { values[name] = newValue }
+    }
+
+    /// nil for a field that was left empty.
+    func filled(_ name: String) -> String? {
+        let value = self[name]
+        return value.contains { !$0.isWhitespace } ? value : nil
+    }
+
+    /// A number, as `Words.number` reads it; nil for a field that was left empty.
+    ///
+    /// - Parameter rule: What the form says beside the field if it has anything but a number in `range`.
+    func number(
+        _ name: String, digitCount: Int = 0, unit: String, in range: ClosedRange<Int64>, else rule: String
+    ) throws -> Int64? {
+        guard let text = filled(name) else { return nil }
+        guard let number = Words.number(text, digitCount: digitCount, unit: unit), range.contains(number) else {
+            throw TenancyRefusal.invalid(field: name, rule, validValue: "")
+        }
+        return number
+    }
+
+    package func merging(_ other: FormValues) -> FormValues {
+        var merged = self
+        merged.values.merge(other.values) { mine, _ in mine }
+        return merged
+    }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Transport
+
+/// The address of a page, for its route and for every link, form and redirect that leads to it.
+///
+/// Each subject declares its addresses in an extension. A route passes `":name"` for a step that varies, and reads
+/// the step with `Visit.part("name")`.
+struct PagePath: CustomStringConvertible, Sendable {
+    static let home = PagePath()
+
+    /// The only stored member, because a template would find any other by its name.
+    private(set) var description: String
+
+    /// - Parameter steps: They are not encoded, so the caller encodes what is not a name of the portal.
+    init(_ steps: String...) { description = "/" + steps.joined(separator: "/") }
+
+    /// The address with one more parameter in its query; unchanged if `value` is nil.
+    func with(_ name: String, _ value: (some CustomStringConvertible)?) -> PagePath {
+        guard let value else { return self }
+        return appending("\(description.contains("?") ? "&" : "?")\(name)=\(value.description.formEncoded)")
+    }
+
+    /// The address of an element of the page. No parameter may follow.
+    func at(_ element: String) -> PagePath { appending("#\(element)") }
+
+    private func appending(_ text: String) -> PagePath {
+        var path = self
+        path.description += text
+        return path
+    }
+}
+
+extension PortalPages {
+    /// The address in an environment. It names the environment unless that is the default one.
+    func href(_ path: PagePath, in environment: String) -> PagePath {
+        path.with("environment", environment == service.environments[0].name ? nil : environment)
+    }
+}

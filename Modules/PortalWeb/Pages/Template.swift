@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Mustache
+
+/// A Mustache template, which is a part of the program.
+package struct Template: Sendable {
+    /// The templates that belong to no subject.
+    package static let shared = [
+        Template("action", PackageResources.action_mustache),
+        Template("chart", PackageResources.chart_mustache),
+        Template("facts", PackageResources.facts_mustache),
+        Template("field", PackageResources.field_mustache),
+        Template("lineage", PackageResources.lineage_mustache),
+        Template("links", PackageResources.links_mustache),
+        Template("panel", PackageResources.panel_mustache),
+        Template("post-button", PackageResources.post_button_mustache),
+        Template("table", PackageResources.table_mustache),
+        Template("table-row", PackageResources.table_row_mustache),
+        Template("time", PackageResources.time_mustache),
+    ]
+
+    package static let all = shared + Subject.all.flatMap(\.templates) + PageExample.contents.map { $0.template }
+
+    /// Where a template finds those that it includes.
+    private static let library = MustacheLibrary(
+        templates: Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0.parsed) }))
+
+    private static let registersLanguages: Void = {
+        for language in TemplateLanguage.allCases { MustacheContentTypes.register(language, named: "\(language)") }
+    }()
+
+    /// The name of its file, by which other templates include it: `{{> name}}`.
+    package let name: String
+    private let parsed: MustacheTemplate
+
+    init(_ name: String, _ bytes: [UInt8], in language: TemplateLanguage = .page) {
+        Self.registersLanguages
+        self.name = name
+        do {
+            // Each template names its language, because an included one begins with that of the library.
+            parsed = try MustacheTemplate(
+                string: "{{% CONTENT_TYPE: \(language)}}\n" + String(decoding: bytes, as: UTF8.self))
+        } catch {
+            preconditionFailure("the template '\(name)' cannot be read: \(error)")
+        }
+    }
+
+    /// Fills the template with the stored members of `view`.
+    package func render(_ view: Any) -> String { parsed.render(view, library: Self.library) }
+}
+
+/// The language of a template, which decides how inserted text is escaped.
+enum TemplateLanguage: CaseIterable, MustacheContentType {
+    case page
+    /// Code with double quotation marks around texts: Go, Java, Python, Swift.
+    case code
+    /// A shell command, with single quotation marks around strings.
+    case command
+
+    func escapeText(_ text: String) -> String {
+        var escaped = ""
+        escaped.reserveCapacity(text.utf8.count)
+        // Escape by scalar: Swift treats a quotation mark with a combining accent as one character, but browsers and
+        // compilers still see the quotation mark.
+        for scalar in text.unicodeScalars {
+            if let replacement = replacement(of: scalar) {
+                escaped += replacement
+            } else {
+                escaped.unicodeScalars.append(scalar)
+            }
+        }
+        return escaped
+    }
+
+    private func replacement(of scalar: Unicode.Scalar) -> String? {
+        switch (self, scalar) {
+        case (.page, "<"): "&lt;"
+        case (.page, ">"): "&gt;"
+        case (.page, "&"): "&amp;"
+        case (.page, "\""): "&quot;"
+        case (.page, "'"): "&#39;"
+        case (.code, "\""): "\\\""
+        case (.code, "\\"): "\\\\"
+        case (.code, "\n"): "\\n"
+        case (.code, "\r"): "\\r"
+        case (.command, "'"): "'\\''"
+        default: nil
+        }
+    }
+}

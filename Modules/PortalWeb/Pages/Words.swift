@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import PortalService
+internal import Primitives
+internal import Usage
+
+/// A time in relative words ("3 hours ago") and in exact form.
+struct TimeText: Sendable {
+    let moment: String
+    let exact: String
+    let ago: String
+
+    init(_ time: Timestamp, now: Timestamp = .now) {
+        moment = Date(timeIntervalSince1970: Double(time.rawValue) / 1_000).formatted(.iso8601)
+        let clock = moment.dropFirst(11).prefix(5)
+        exact = "\(Words.date(time)), \(clock) UTC"
+        let milliseconds = now.rawValue - time.rawValue
+        ago =
+            switch milliseconds {
+            case ..<5_000: "just now"
+            case ..<(30 * 86_400_000): "\(Words.duration(milliseconds: milliseconds)) ago"
+            default: "on \(Words.date(time))"
+            }
+    }
+}
+
+/// Figures and dates in words.
+package enum Words {
+    private static let months = [
+        "January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November",
+        "December",
+    ]
+
+    /// `24 December 2026`
+    static func date(_ time: Timestamp) -> String {
+        let date = Date(timeIntervalSince1970: Double(time.rawValue) / 1_000).formatted(.iso8601)
+        let parts = date.prefix { $0 != "T" }.split(separator: "-").compactMap { Int($0) }
+        guard parts.count == 3, months.indices.contains(parts[1] - 1) else { return date }
+        return "\(parts[2]) \(months[parts[1] - 1]) \(parts[0])"
+    }
+
+    /// `24 Dec`
+    static func day(_ day: Day) -> String {
+        "\(day.month.days.lowerBound.distance(to: day) + 1) \(months[day.month.number % 12].prefix(3))"
+    }
+
+    /// `December 2026`
+    static func month(_ month: Month) -> String { "\(months[month.number % 12]) \(1970 + month.number / 12)" }
+
+    /// For example `3 hours`. Uses the largest unit that fits at least twice or exactly once, rounded down.
+    package static func duration(milliseconds: Int64) -> String {
+        let units: [(name: String, milliseconds: Int64)] = [
+            ("day", 86_400_000), ("hour", 3_600_000), ("minute", 60_000), ("second", 1_000),
+        ]
+        let unit =
+            units.first { milliseconds >= 2 * $0.milliseconds || milliseconds == $0.milliseconds } ?? units[3]
+        return count(max(1, milliseconds / unit.milliseconds), unit.name)
+    }
+
+    /// `1 event`, `1,240 events`
+    package static func count(_ number: Int64, _ noun: String) -> String {
+        "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
+    }
+
+    static func grouped(_ number: Int64) -> String {
+        var digits = Array(String(number.magnitude))
+        for place in stride(from: digits.count - 3, to: 0, by: -3) { digits.insert(",", at: place) }
+        return (number < 0 ? "−" : "") + String(digits)
+    }
+
+    /// Reads a number as people type it: `1,240.50`, `1.240,5` or `1 240 EUR`. A comma before exactly three digits
+    /// separates thousands, and so does a point unless the number may have three decimals.
+    ///
+    /// - Returns: The number times ten to the power of `digitCount`; nil if it is negative or has more decimals.
+    package static func number(_ text: String, digitCount: Int, unit: String) -> Int64? {
+        var whole = Substring(text.lowercased().replacing(unit.lowercased(), with: "").filter { !$0.isWhitespace })
+        var fraction: Substring = ""
+        if let mark = whole.lastIndex(where: ".,".contains) {
+            let digits = whole[mark...].dropFirst()
+            if digits.count != 3 || (whole[mark] == "." && digitCount >= 3) {
+                guard !digits.isEmpty, !whole[..<mark].contains(whole[mark]) else { return nil }
+                (whole, fraction) = (whole[..<mark], digits)
+            }
+        }
+        let groups = whole.split(omittingEmptySubsequences: false, whereSeparator: ".,'’".contains)
+        let isGrouped =
+            (1...3).contains(groups[0].count) && groups[0].first != "0" && Set(whole.filter { !$0.isNumber }).count == 1
+            && groups.dropFirst().allSatisfy { $0.count == 3 }
+        let digits = String(groups.joined()) + fraction
+        guard groups.count == 1 || isGrouped, fraction.count <= digitCount, !digits.isEmpty,
+            digits.allSatisfy(\.isNumber)
+        else { return nil }
+        return Int64(digits + String(repeating: "0", count: digitCount - fraction.count))
+    }
+
+    /// `1.2 GB`
+    package static func size(_ byteCount: Int64) -> String {
+        var (value, unit) = (Double(byteCount), 0)
+        let units = ["B", "kB", "MB", "GB", "TB", "PB"]
+        while value >= 1_000, unit + 1 < units.count { (value, unit) = (value / 1_000, unit + 1) }
+        let tenths = Int64((value * 10).rounded())
+        return tenths >= 100 || tenths % 10 == 0
+            ? "\((tenths + 5) / 10) \(units[unit])" : "\(tenths / 10).\(tenths % 10) \(units[unit])"
+    }
+
+    /// Turns a refusal's message into a sentence. The pages say "team" where the API says "tenant".
+    package static func sentence(_ text: String) -> String {
+        let text = text.replacing("tenant '", with: "team '")
+        guard let first = text.first else { return "" }
+        let end = ".!?".contains(text.last ?? ".") ? "" : "."
+        return first.uppercased() + text.dropFirst() + end
+    }
+}

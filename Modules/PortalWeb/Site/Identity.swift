@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Cryptography
+internal import HTTPTypes
+internal import Hummingbird
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+/// The session of a signed-in browser.
+struct Session: Sendable {
+    let account: Account
+    /// Id of the token that the browser's cookie has.
+    let token: String
+    /// Every form sends it back in its field `csrf`, so that no other site can send one.
+    let csrfToken: String
+}
+
+/// Issues session cookies and recognizes browsers by them.
+struct Identity: Sendable {
+    private static let lifeSeconds = 7 * 24 * 3_600
+
+    let service: SelfService
+    /// Whether browsers reach the portal by TLS alone. Then no other site of the same name can set its cookies.
+    let usesTLS: Bool
+    /// Whether people can also sign in at `PagePath.providerSignIn`.
+    let hasProvider: Bool
+
+    private var sessionName: String { usesTLS ? "__Host-session" : "session" }
+    private var visitorName: String { usesTLS ? "__Host-visitor" : "visitor" }
+
+    /// nil for a browser that has not signed in, or whose session ended.
+    func signedIn(_ request: Request) async throws -> Session? {
+        guard let cookie = request.cookies[sessionName]?.value,
+            let (token, account) = try await service.holder(of: cookie, .session)
+        else { return nil }
+        return Session(account: account, token: token.id, csrfToken: Self.csrfToken(cookie))
+    }
+
+    /// The cookie of a new session; nil when the email is unknown or the password wrong.
+    ///
+    /// - Parameter host: Numeric address of the client.
+    func signIn(email: String, password: String, from host: String) async throws -> Cookie? {
+        guard let account = try await service.account(email: email, password: password, from: host) else { return nil }
+        return try await session(of: account)
+    }
+
+    /// The cookie of a new session for an account that has proved itself.
+    func session(of account: Account) async throws -> Cookie {
+        let token = try await service.makeToken(
+            for: account, label: "browser", use: .session,
+            expiresAt: .now.advanced(byMilliseconds: Int64(Self.lifeSeconds) * 1_000))
+        return cookie(sessionName, token, maxAge: Self.lifeSeconds)
+    }
+
+    /// Ends the session, and returns a cookie that clears it in the browser.
+    func signOut(_ session: Session) async throws -> Cookie {
+        try await service.revokeToken(session.token, by: session.account)
+        return cookie(sessionName, "", maxAge: 0)
+    }
+
+    /// The CSRF token for the sign-in and registration forms, whose visitors have no session yet.
+    ///
+    /// - Returns: the token, and the cookie to set with the page; nil when the browser has it already.
+    func visitor(_ request: Request) -> (csrfToken: String, cookie: Cookie?) {
+        if let known = request.cookies[visitorName]?.value, known.count == 32 { return (Self.csrfToken(known), nil) }
+        let new = Secret.random(count: 32)
+        return (Self.csrfToken(new), cookie(visitorName, new, maxAge: nil))
+    }
+
+    /// Whether a form came from a page that this browser got from the portal.
+    ///
+    /// - Parameters:
+    ///   - token: The form's field `csrf`, or a script's header `x-csrf-token`.
+    ///   - session: nil for the forms of a `visitor`. Without TLS a neighbouring site could set a visitor's cookie.
+    func isGenuine(_ request: Request, csrfToken token: String?, in session: Session? = nil) -> Bool {
+        let visitor = request.cookies[visitorName]?.value ?? ""
+        guard let token, session != nil || !visitor.isEmpty else { return false }
+        return constantTimeEqual((session?.csrfToken ?? Self.csrfToken(visitor)).utf8, token.utf8)
+    }
+
+    func cookie(_ name: String, _ value: String, maxAge: Int?) -> Cookie {
+        Cookie(
+            name: name, value: value, maxAge: maxAge, path: "/", secure: usesTLS, httpOnly: true, sameSite: .lax)
+    }
+
+    /// The token is derived from the cookie, which scripts and other sites cannot read.
+    private static func csrfToken(_ cookie: String) -> String { Secret.hash("csrf \(cookie)") }
+}

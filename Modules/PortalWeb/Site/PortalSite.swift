@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPRouting
+internal import Hummingbird
+internal import Logging
+package import PortalService
+package import Transport
+
+/// All that the portal serves over HTTP: the API under `/api/v1`, and pages everywhere else.
+package struct PortalSite: Sendable {
+    private let service: SelfService
+    private let address: String?
+    private let provider: IdentityProviderSettings?
+
+    /// - Parameters:
+    ///   - address: Where browsers reach the portal; nil if that is where it listens.
+    ///   - provider: Where people can sign in without a password of the portal. It needs `address`.
+    package init(service: SelfService, address: String?, provider: IdentityProviderSettings?) {
+        (self.service, self.address, self.provider) = (service, address, provider)
+    }
+
+    package func listen(host: String, port: Int, tls: TLSContext?) async throws -> HTTPListener {
+        let identity = Identity(
+            service: service, usesTLS: tls != nil || address?.hasPrefix("https://") == true,
+            hasProvider: provider != nil)
+        let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
+        router.add(middleware: SecurityHeaders())
+        APIServer(service: service, identity: identity).add(to: router)
+        PortalPages(service: service, identity: identity).add(to: router)
+        if let provider, let address {
+            ProviderSignIn(identity: identity, provider: IdentityProvider(provider), address: address).add(to: router)
+        }
+        var limits = HTTPLimits()
+        limits.connectionCountMax = 2_000
+        return try await HTTPListener.bind(
+            host: host, port: port, limits: limits, tls: tls, refuse: Problem.answer, logger: service.logger,
+            responder: router.buildResponder())
+    }
+}

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalService
+
+/// One thing that the portal is about, such as topics or the ledger, with all that it adds to a running portal.
+///
+/// A subject has a folder of the same name in `PortalService/Subjects` for its decisions and jobs, and one in
+/// `PortalWeb/Subjects` for its routes and pages. Its bodies are in `PortalAPI`.
+/// - SeeAlso: docs/how-to-add.md
+package struct Subject: Sendable {
+    /// In the order of the OpenAPI document.
+    package static let all: [Subject] = [
+        .home, .accounts, .tenants, .webhooks, .applications, .topics, .schemas, .requests, .usage, .ledger, .lineage,
+        .retirement, .completeness,
+    ]
+
+    var routes: @Sendable (APIServer) -> [Route] = { _ in [] }
+    var pages: @Sendable (PortalPages) -> [PageRoute] = { _ in [] }
+    /// What its pages show, unless that is a plain form or report. The tests keep a snapshot of each example.
+    var contents: [any PageContent.Type] = []
+    /// Its other templates: those that pages include by name, and example programs.
+    var templates: [Template] = []
+    package var jobs: [Job] = []
+    /// The rows that describe something in a cluster. A job applies those that are left pending.
+    package var provisionedRows: [any Provisionable.Type] = []
+    /// The members by which it looks rows up. A lookup by any other member scans all rows of the kind.
+    package var indexedMembers: [String] = []
+    /// The members for full-text search, by the kind of row. Matches in the first member rank first.
+    package var searchedMembers: [String: [String]] = [:]
+}

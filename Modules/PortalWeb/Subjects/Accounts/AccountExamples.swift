@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension Door {
+    static let examples = [
+        Door(
+            form: .example, next: "/topics", hasProvider: true, question: "New here?", other: "Make an account",
+            otherHref: .register)
+    ]
+}
+
+extension AccountPage {
+    static let examples = [
+        AccountPage(
+            csrf: "CSRF", person: "Ann Lee", email: "ann@example.com", fresh: "myelin_fJ2b_x7Kq",
+            tokens: [Token(tokenLabel: "ci", tokenHref: .revokeToken("fJ2b"), at: .example, until: "1 May 2028")],
+            newToken: .example,
+            password: ActionView(
+                csrf: "CSRF", does: "Change your password", consequence: "You stay signed in here.",
+                button: "Change it", href: .changePassword, username: "ann@example.com"),
+            problem: "The old password is wrong.")
+    ]
+}

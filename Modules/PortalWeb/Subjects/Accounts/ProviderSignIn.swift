@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Cryptography
+internal import FoundationEssentials
+internal import HTTPTypes
+internal import Hummingbird
+internal import Logging
+internal import PortalService
+internal import Text
+
+/// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).
+///
+/// The state between the two steps is kept in a cookie, so that any portal can complete the sign-in.
+struct ProviderSignIn: Sendable {
+    private static let minutes = 10
+
+    let identity: Identity
+    let provider: IdentityProvider
+    /// Where browsers reach the portal.
+    let address: String
+
+    private var redirectURL: String { "\(address)\(PagePath.providerReturn)" }
+    private var cookieName: String { identity.usesTLS ? "__Host-sign-in" : "sign-in" }
+
+    func add(to router: Router<PortalContext>) {
+        router.get(RouterPath(.providerSignIn), use: begin)
+        router.get(RouterPath(.providerReturn), use: end)
+    }
+
+    private func begin(_ request: Request, _ context: PortalContext) async throws -> Response {
+        let (state, nonce, verifier) = (Secret.random(count: 32), Secret.random(count: 32), Secret.random(count: 64))
+        let challenge = Base64.encodeURLSafe(HashFunction.sha256.hash(verifier.utf8))
+        let url = try await asking {
+            try await provider.authorizationURL([
+                ("response_type", "code"), ("client_id", provider.settings.clientID), ("redirect_uri", redirectURL),
+                ("scope", "openid email profile"), ("state", state), ("nonce", nonce),
+                ("code_challenge", String(challenge)), ("code_challenge_method", "S256"),
+            ])
+        }
+        var response = Response.redirect(to: url)
+        response.setCookie(
+            identity.cookie(cookieName, [state, nonce, verifier].joined(separator: "."), maxAge: Self.minutes * 60))
+        return response
+    }
+
+    private func end(_ request: Request, _ context: PortalContext) async throws -> Response {
+        let remembered = request.cookies[cookieName]?.value.split(separator: ".").map(String.init) ?? []
+        let query = request.uri.queryParameters
+        guard remembered.count == 3, let state = query["state"], let code = query["code"],
+            constantTimeEqual(state.utf8, remembered[0].utf8)
+        else { throw HTTPError(.badRequest, message: "the sign-in was broken off, or took too long: begin it again") }
+        let person = try await asking {
+            try await provider.person(
+                code: String(code), verifier: remembered[2], nonce: remembered[1], redirectURL: redirectURL)
+        }
+        let account = try await identity.service.signIn(provedEmail: person.email, name: person.name)
+        var response = Response.redirect(to: .home)
+        response.setCookie(try await identity.session(of: account))
+        response.setCookie(identity.cookie(cookieName, "", maxAge: 0))
+        return response
+    }
+
+    /// Logs the cause of a failure, and tells the user only whether to try again.
+    private func asking<Answer>(_ question: () async throws -> Answer) async throws -> Answer {
+        do {
+            return try await question()
+        } catch {
+            identity.service.logger.warning("nobody signs in through the identity provider: \(error)")
+            switch error {
+            case SignInFault.refused, SignInFault.noEmail: throw HTTPError(.forbidden, message: "\(error)")
+            default: throw HTTPError(.serviceUnavailable, message: "the identity provider cannot be asked now")
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension ApplicationsView {
+    static let examples = [
+        ApplicationsView(
+            teams: [
+                Team(
+                    team: "payments",
+                    applications: [
+                        Row(
+                            href: .application("payments.billing"), application: "payments.billing",
+                            tags: ["production"], keyed: .example, trouble: "not ready")
+                    ]), Team(team: "reports", applications: []),
+            ]),
+        ApplicationsView(
+            teams: []),
+    ]
+}
+
+extension ApplicationPage {
+    static let examples = [
+        ApplicationPage(
+            application: "reports.daily", team: "reports", teamHref: .team("reports"), tags: ["production"],
+            keyed: .example, trouble: "The cluster does not know it yet.",
+            grants: [
+                Grant(
+                    topic: "payments.orders", topicHref: .topic("payments.orders"), operation: "read",
+                    until: "1 May 2028")
+            ], actions: [.example])
+    ]
+}
+
+extension KeyView {
+    static let examples = [
+        KeyView(
+            heading: "payments.billing is ready", application: "payments.billing",
+            settings: [Setting(setting: "sasl.password", set: "x7Kq")], registryURL: "https://127.0.0.1:8081",
+            trust: "PEM", trustHref: "data:application/x-pem-file,PEM",
+            snippets: [.example(to: .write, password: "x7Kq")], nextHref: .topic("payments.orders"),
+            nextText: "Go to payments.orders")
+    ]
+}
+
+extension Snippets {
+    static func example(to use: Use, password: String?) -> Snippets {
+        var config = [
+            "bootstrap.servers": "127.0.0.1:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512",
+            "sasl.username": "payments.billing", "ssl.ca.pem": "PEM",
+        ]
+        config["sasl.password"] = password
+        var snippets = Snippets(
+            to: use, "payments.orders", as: ClientSettings(config: config, rpc: "127.0.0.1:9642", rpcUsesTLS: true))
+        if password != nil { snippets.arrival = ArrivalView.examples[0] }
+        return snippets
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+internal import Transport
+
+/// The key of an application and example programs that use it. It is shown only once.
+struct KeyView: PageContent {
+    static let template = Template("key", PackageResources.key_mustache)
+
+    struct Setting: Sendable {
+        let setting, set: String
+    }
+
+    let heading, application: String
+    let settings: [Setting]
+    let registryURL: String?
+    let trust: String?
+    let trustHref: String
+    let snippets: [Snippets]
+    let nextHref: PagePath
+    let nextText: String
+}
+
+extension PortalPages {
+    private static let settings = [
+        "bootstrap.servers", "security.protocol", "sasl.mechanism", "sasl.username", "sasl.password",
+    ]
+
+    /// The only page that ever shows an application's password.
+    ///
+    /// - Parameters:
+    ///   - config: What the application's client needs.
+    ///   - awaited: The topic whose first event the page waits for; nil: it waits for none.
+    func keyPage(
+        for application: ClientApplication, _ config: [String: String], _ heading: String,
+        awaiting awaited: String? = nil
+    ) async throws -> PageAnswer {
+        let environment = try service.environment(application.environment)
+        let client = ClientSettings(
+            config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
+        let topics = try await service.topics(tenant: application.tenant).items
+        let topic = awaited ?? topics.first { $0.environment == environment.name }?.name
+        let topicHref = topic.map { href(.topic($0), in: environment.name) }
+        var snippets = topic.map { [Snippets(to: .write, $0, as: client)] } ?? []
+        if let awaited, let topicHref {
+            snippets[0].arrival = ArrivalView(
+                isThere: false, event: "", arrivalHref: href(.arrival(at: awaited), in: environment.name),
+                topicHref: topicHref)
+        }
+        let view = KeyView(
+            heading: heading, application: application.user,
+            settings: Self.settings.compactMap { name in config[name].map { KeyView.Setting(setting: name, set: $0) } },
+            registryURL: await environment.registryURL(), trust: client.trust,
+            trustHref: "data:application/x-pem-file,\((client.trust ?? "").formEncoded)",
+            snippets: snippets, nextHref: topicHref ?? .newTopic,
+            nextText: topic.map { "Go to \($0)" } ?? "Make a topic for its events")
+        return .page(PageView(heading, at: awaited == nil ? .applications : .home, view))
+    }
+}

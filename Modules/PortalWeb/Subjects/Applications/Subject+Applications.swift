@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension Subject {
+    /// The programs of tenants, and their keys.
+    static let applications = Subject(
+        routes: \.applicationRoutes,
+        pages: \.applicationPages,
+        contents: [ApplicationsView.self, ApplicationPage.self, KeyView.self],
+        templates: [Template("snippets", PackageResources.snippets_mustache)] + Snippets.templates,
+        provisionedRows: [ClientApplication.self],
+        indexedMembers: ["state", "tenant"])
+}
+
+extension PagePath {
+    static let applications = PagePath("applications")
+    static let newApplication = PagePath("applications", "new")
+    static func application(_ application: String) -> PagePath { PagePath("applications", application) }
+    static func rotateKey(of application: String) -> PagePath { PagePath("applications", application, "key") }
+    static func revokeKey(of application: String) -> PagePath { PagePath("applications", application, "revoke") }
+    static func deleteApplication(_ application: String) -> PagePath { PagePath("applications", application, "delete") }
+}

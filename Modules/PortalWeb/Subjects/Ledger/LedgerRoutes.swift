@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Ledger
+internal import PortalAPI
+internal import PortalService
+
+extension APIServer {
+    var ledgerRoutes: [Route] {
+        [
+            Route(
+                .get, "tenants/{tenant}/statements", "The sums of a tenant's statements, the newest first", .viewer,
+                query: .paging, use: bills),
+            Route(
+                .get, "tenants/{tenant}/statements/{month}", "A tenant's statement of a month, such as 2027-12",
+                .viewer, query: [.format, .grouping], use: statement),
+            Route(
+                .post, "tenants/{tenant}/corrections", "Add an amount to the running month, or take one off",
+                .platformAdmin, use: correct),
+            Route(.put, "tenants/{tenant}/plan", "Put a tenant on a plan", .platformAdmin, use: assignPlan),
+            Route(
+                .get, "statements/{month}", "The statements of all tenants, by cost centre", .platformAdmin,
+                query: [.format], use: allStatements),
+            Route(
+                .get, "journal/{month}", "The journal entries of a month", .platformAdmin, query: .paging, use: journal),
+            Route(.get, "trial-balance/{month}", "The balance of each account", .platformAdmin, use: trialBalance),
+            Route(.get, "prices", "The price book", .account, use: prices),
+            Route(.patch, "prices", "Set the currency, or switch chargeback on or off", .platformAdmin, use: setBooks),
+            Route(.put, "prices/{month}", "Set the prices from a month on", .platformAdmin, use: setPrices),
+            Route(.delete, "prices/{month}", "Remove a version of the prices", .platformAdmin, use: removePrices),
+            Route(.get, "metrics", "Cost and budget of each tenant, for Prometheus", .platformAdmin, use: metrics),
+        ]
+    }
+
+    // MARK: Statements
+
+    private func bills(_ call: Call) async throws -> OK<List<BillView>> {
+        let bills = try await service.bills(of: call.path("tenant"), for: call.account)
+        return OK(List(try call.page(of: bills)) { BillView($0.value, under: $0.tariff) })
+    }
+
+    private func statement(_ call: Call) async throws -> Either<OK<StatementView>, CSVFile> {
+        let (tenant, month) = (try call.path("tenant"), try call.month())
+        let (export, grouping) = (try call.export(), try call.choice(Statement.Grouping.self, .grouping))
+        let statement = try await service.statement(of: tenant, in: month, for: call.account)
+        guard let export else { return .first(OK(StatementView(statement, by: grouping ?? .application))) }
+        return .second(
+            CSVFile(name: export.fileName("\(tenant)-\(month)"), text: export.header + export.rows(of: statement.value))
+        )
+    }
+
+    private func allStatements(_ call: Call) async throws -> Either<OK<AllStatements>, CSVFile> {
+        let month = try call.month()
+        guard let export = try call.export() else {
+            return .first(OK(AllStatements(try await service.bills(in: month, for: call.account))))
+        }
+        let text = try await service.export(month, as: export, for: call.account)
+        return .second(CSVFile(name: export.fileName("statements-\(month)"), text: text))
+    }
+
+    private func correct(_ call: Call, _ new: NewCorrection) async throws -> Created<CorrectionView> {
+        let correction = try await call.service.correct(
+            call.path("tenant"), by: new.amount, corrects: new.corrects, reason: new.reason, by: call.account)
+        return Created(CorrectionView(correction))
+    }
+
+    // MARK: Journal
+
+    private func journal(_ call: Call) async throws -> OK<List<EntryView>> {
+        let entries = try await service.bills(in: call.month(), for: call.account).value.flatMap(\.entries)
+        return OK(List(try call.page(of: entries), EntryView.init))
+    }
+
+    private func trialBalance(_ call: Call) async throws -> OK<TrialBalance> {
+        OK(TrialBalance(try await service.bills(in: call.month(), for: call.account)))
+    }
+
+    private func metrics(_ call: Call) async throws -> MetricsText {
+        try call.account.checkKeepsBooks()
+        return MetricsText(text: service.costMetrics.text)
+    }
+
+    // MARK: Prices
+
+    private func prices(_ call: Call) async throws -> OK<PriceBookView> {
+        OK(PriceBookView(try await service.priceBook()))
+    }
+
+    private func setBooks(_ call: Call, _ edit: PriceBookEdit) async throws -> OK<PriceBookView> {
+        try await call.service.setBooks(currency: edit.currency, mode: edit.mode, by: call.account)
+        return try await prices(call)
+    }
+
+    private func setPrices(_ call: Call, _ new: NewPrices) async throws -> OK<PriceBookView> {
+        try await service.setPrices(new.plans.map(\.plan), from: call.month(), by: call.account)
+        return try await prices(call)
+    }
+
+    private func removePrices(_ call: Call) async throws -> Done {
+        try await service.setPrices(nil, from: call.month(), by: call.account)
+        return Done()
+    }
+
+    private func assignPlan(_ call: Call, _ choice: PlanChoice) async throws -> Done {
+        try await service.assignPlan(
+            choice.plan, to: call.path("tenant"), from: choice.from ?? .current, by: call.account)
+        return Done()
+    }
+}
+
+extension Parameter {
+    fileprivate static let format = Parameter(
+        "format", StatementFormat.self, meaning: "`csv` gives a plain CSV file, and `focus` one in FOCUS 1.2")
+    fileprivate static let grouping = Parameter(
+        "by", Statement.Grouping.self, meaning: "How `groups` sums the lines up; absent: by application")
+}
+
+extension Call {
+    /// Nil for JSON.
+    fileprivate func export() throws -> StatementExport? {
+        try choice(StatementFormat.self, .format).flatMap { StatementExport(rawValue: $0.rawValue) }
+    }
+}
+
+extension StatementExport {
+    func fileName(_ stem: String) -> String { "\(stem)\(self == .focus ? "-focus" : "").csv" }
+}

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+internal import Metering
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+internal import Text
+internal import Usage
+
+extension APIServer {
+    var lineageRoutes: [Route] {
+        let exporting: [Parameter] = [.environment, .lineageDays, .datasetNamespace] + .paging
+        return [
+            Route(
+                .get, "topics/{topic}/lineage", "Who was seen writing and reading a topic, and the graph around it",
+                .viewer, query: [.environment, .lineageDays, .lineageDepth], use: lineage),
+            Route(
+                .get, "topics/{topic}/impact", "Who breaks if a topic goes", .viewer,
+                query: [.environment, .lineageDays], use: impact),
+            Route(
+                .get, "tenants/{tenant}/openlineage", "A tenant's applications as OpenLineage events", .viewer,
+                query: exporting
+            ) { try await openLineage($0, of: $0.path("tenant")) },
+            Route(.get, "openlineage", "All applications as OpenLineage events", .platformAdmin, query: exporting) {
+                try await openLineage($0, of: nil)
+            },
+        ]
+    }
+
+    private func lineage(_ call: Call) async throws -> OK<LineageBody> {
+        let lineage = try await service.lineage(
+            of: call.path("topic"), in: call.query(.environment), dayCount: call.lineageDayCount(),
+            depth: call.number(.lineageDepth, in: 1...SelfService.lineageDepthMax) ?? 2, for: call.account)
+        return OK(LineageBody(lineage))
+    }
+
+    private func impact(_ call: Call) async throws -> OK<ImpactBody> {
+        let name = try call.path("topic")
+        let impact = try await service.impact(
+            of: name, in: call.query(.environment), dayCount: call.lineageDayCount(), for: call.account)
+        return OK(ImpactBody(impact, of: name))
+    }
+
+    private func openLineage(_ call: Call, of tenant: String?) async throws -> OpenLineagePage {
+        let events = try await service.openLineageEvents(
+            of: tenant, in: call.query(.environment), dayCount: call.lineageDayCount(),
+            namespace: call.query(.datasetNamespace), for: call.account)
+        return OpenLineagePage(page: try call.page(of: events))
+    }
+}
+
+extension Parameter {
+    fileprivate static let lineageDays = Parameter(
+        name: "days", meaning: "The period, in days of UTC up to and including today",
+        schema: ["type": "integer", "minimum": 1, "maximum": 400, "default": 30])
+    fileprivate static let lineageDepth = Parameter(
+        name: "depth", meaning: "How many applications in a row the graph follows, upstream and downstream",
+        schema: ["type": "integer", "minimum": 1, "maximum": 10, "default": 2])
+    fileprivate static let datasetNamespace = Parameter(
+        name: "namespace", meaning: "The namespace of the datasets; absent: kafka://host:port of the first broker")
+}
+
+extension Call {
+    fileprivate func lineageDayCount() throws -> Int { try number(.lineageDays, in: 1...400) ?? 30 }
+}
+
+/// A list whose items follow OpenLineage's schema, not one of ours.
+private struct OpenLineagePage: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil)]
+
+    let page: Page<JSONValue>
+
+    func response() -> Response {
+        let list: JSONValue = ["items": .array(page.items)]
+        let body = page.next.map { list.adding(["next": .string("\($0)")]) } ?? list
+        return Response(
+            status: .ok, headers: [.contentType: "application/json", .cacheControl: "no-store"],
+            body: ResponseBody(byteBuffer: ByteBuffer(string: body.text)))
+    }
+}
+
+extension LineageBody {
+    fileprivate init(_ lineage: TopicLineage) {
+        let topic = lineage.topic
+        let middle = LineageNode(.topic(topic.name), tenant: topic.tenant, distance: 0)
+        self.init(
+            topic: topic.name, tenant: topic.tenant, environment: topic.environment,
+            from: "\(lineage.days.lowerBound)", to: "\(lineage.days.upperBound)",
+            producers: lineage.producers.map(LineageUser.init), consumers: lineage.consumers.map(LineageUser.init),
+            graph: LineageGraphBody(
+                nodes: [middle] + lineage.firstLinks.map(LineageNode.init), edges: lineage.links.map(LineageArrow.init),
+                isTruncated: lineage.isTruncated))
+    }
+}
+
+extension LineageUser {
+    fileprivate init(_ seen: SeenLink) {
+        let edge = seen.edge
+        self.init(
+            application: edge.application, principal: edge.principal.isEmpty ? "" : "User:\(edge.principal)",
+            tenant: seen.userTenant, bytes: seen.traffic?.byteCount ?? 0, records: seen.traffic?.recordCount ?? 0,
+            lastSeen: Moment(edge.lastSeen), groups: edge.direction == .read ? edge.groups : nil,
+            group: edge.groups.count == 1 ? edge.groups[0] : nil)
+    }
+}
+
+extension LineageNode {
+    fileprivate init(_ node: LineageGraph.Node, tenant: String, distance: Int) {
+        let kind: Kind = if case .topic = node { .topic } else { .application }
+        self.init(id: node.id, kind: kind, name: node.name, tenant: tenant, distance: distance)
+    }
+
+    fileprivate init(_ seen: SeenLink) {
+        let tenant = if case .topic = seen.link.far { seen.topicTenant } else { seen.userTenant }
+        self.init(seen.link.far, tenant: tenant, distance: seen.link.distance)
+    }
+}
+
+extension LineageArrow {
+    fileprivate init(_ seen: SeenLink) {
+        let edge = seen.edge
+        let (topic, user) = (LineageGraph.Node.topic(edge.topic).id, LineageGraph.Node.user(edge.principal).id)
+        self.init(
+            from: edge.direction == .read ? topic : user, to: edge.direction == .read ? user : topic,
+            groups: edge.groups, bytes: seen.traffic?.byteCount, records: seen.traffic?.recordCount,
+            lastSeen: Moment(edge.lastSeen))
+    }
+}
+
+extension LineageGraph.Node {
+    /// A topic and an application may have the same name.
+    fileprivate var id: String { if case .topic = self { "topic:\(name)" } else { "application:\(name)" } }
+}
+
+extension LineageEdge {
+    /// The user as people are shown it.
+    var application: String { LineageGraph.Node.user(principal).name }
+}
+
+extension ImpactBody {
+    fileprivate init(_ impact: TopicImpact, of topic: String) {
+        self.init(
+            topic: topic, producers: impact.producers.map(LineageUser.init),
+            consumers: impact.consumers.map {
+                AffectedConsumer(
+                    application: $0.edge.application, tenant: $0.userTenant, reads: $0.edge.topic,
+                    groups: $0.edge.groups, hops: ($0.link.distance + 1) / 2, lastSeen: Moment($0.edge.lastSeen))
+            },
+            topics: impact.topics.map {
+                AffectedTopic(
+                    name: $0.edge.topic, tenant: $0.topicTenant, writtenBy: $0.edge.application,
+                    hops: $0.link.distance / 2, lastSeen: Moment($0.edge.lastSeen))
+            },
+            tenants: impact.tenants.map { AffectedTenant(name: $0.name, contact: $0.contact) },
+            isTruncated: impact.isTruncated)
+    }
+}

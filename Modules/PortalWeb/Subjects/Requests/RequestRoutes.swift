@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var requestRoutes: [Route] {
+        [
+            Route(
+                .post, "topics/{topic}/access", "Ask for an application's access to a topic", .developer,
+                query: [.environment], use: requestAccess),
+            Route(
+                .get, "requests", "My requests, and those that I decide", .account,
+                query: [.tenant] + .paging, use: requests),
+            Route(.get, "requests/{request}", "One request", .viewer, use: request),
+            Route(.post, "requests/{request}/approve", "Grant what was asked for", .admin, use: approve),
+            Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject),
+            Route(.post, "requests/{request}/revoke", "End an access, or take a request back", .developer, use: revoke),
+        ]
+    }
+
+    private func requestAccess(_ call: Call, _ wish: AccessWish) async throws -> Accepted<RequestState> {
+        let request = try await call.service.requestAccess(
+            to: call.path("topic"), for: wish.application, wish.operation, in: call.query(.environment),
+            purpose: wish.purpose, expiresAt: wish.expires?.timestamp, by: call.account)
+        return Accepted(RequestState(request))
+    }
+
+    private func requests(_ call: Call) async throws -> OK<List<RequestView>> {
+        let requests = try await service.requestsToShow(of: call.query(.tenant), for: call.account)
+        return OK(List(try call.page(of: requests), RequestView.init))
+    }
+
+    private func request(_ call: Call) async throws -> OK<RequestView> {
+        OK(RequestView(try await service.request(call.path("request"), for: call.account)))
+    }
+
+    private func approve(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
+        let request = try await call.service.approve(call.path("request"), reason: decision.reason, by: call.account)
+        return OK(RequestState(request))
+    }
+
+    private func reject(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
+        let request = try await call.service.reject(call.path("request"), reason: decision.reason, by: call.account)
+        return OK(RequestState(request))
+    }
+
+    private func revoke(_ call: Call, _ decision: Decision) async throws -> OK<RequestState> {
+        let request = try await call.service.revoke(call.path("request"), reason: decision.reason, by: call.account)
+        return OK(RequestState(request))
+    }
+}
+
+extension RequestState {
+    fileprivate init(_ request: ApprovalRequest) { self.init(request: request.id, state: request.state) }
+}
+
+extension RequestView {
+    fileprivate init(_ shown: (request: ApprovalRequest, isMine: Bool)) {
+        let request = shown.request
+        self.init(
+            id: request.id, request: request.id, environment: "", state: request.state, topic: "",
+            tenant: request.tenant,
+            purpose: request.purpose,
+            createdBy: request.createdBy, createdAt: Moment(request.createdAt), awaitsMe: shown.isMine,
+            decidedBy: request.decidedBy, decidedAt: request.decidedAt.map(Moment.init), reason: request.reason)
+        switch request.subject {
+        case .access(let access):
+            (topic, application, operation) = (access.topic, access.application, access.operation)
+            (environment, expires) = (access.environment, access.expiresAt.map(Moment.init))
+        case .topic(let wanted, let violations):
+            (environment, topic, self.violations) = (wanted.environment, wanted.name, violations)
+        }
+    }
+}

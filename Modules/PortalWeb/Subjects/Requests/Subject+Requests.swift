@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension Subject {
+    /// What people ask others to approve, and the access that comes of it.
+    static let requests = Subject(
+        routes: \.requestRoutes,
+        pages: \.requestPages,
+        contents: [RequestsView.self, RequestPage.self],
+        templates: [Template("request-row", PackageResources.request_row_mustache)],
+        jobs: [.accessExpiry],
+        provisionedRows: [TopicAccess.self],
+        indexedMembers: ["application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic"])
+}
+
+extension PagePath {
+    static let requests = PagePath("requests")
+    static func request(_ request: String) -> PagePath { PagePath("requests", request) }
+    static func approve(_ request: String) -> PagePath { PagePath("requests", request, "approve") }
+    static func reject(_ request: String) -> PagePath { PagePath("requests", request, "reject") }
+    static func revoke(_ request: String) -> PagePath { PagePath("requests", request, "revoke") }
+}

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension IdleView {
+    static let examples = [
+        IdleView(
+            heading: "Idle things of payments", period: "30 days", steps: "The team is told first.",
+            links: [PageLink("7 days", .idle.with("days", 7))],
+            idle: [
+                Item(
+                    name: "payments.totals", about: "Group of readers, unused for 40 days.",
+                    command: "myelin group delete payments.totals")
+            ], omittedCount: 3,
+            retirements: [
+                Item(
+                    name: "payments.orders", about: "It is to be retired.", topicHref: .topic("payments.orders"),
+                    choice: .example)
+            ]),
+        IdleView(
+            heading: "Idle things of your teams", period: "30 days", steps: "The team is told first.", links: [],
+            idle: [], omittedCount: nil, retirements: []),
+    ]
+}

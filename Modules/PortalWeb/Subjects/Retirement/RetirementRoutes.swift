@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+internal import Text
+
+extension APIServer {
+    var retirementRoutes: [Route] {
+        [
+            Route(
+                .get, "idle", "Topics, groups, applications and subjects that no client uses", .account,
+                query: [.environment, .tenant, .idleDays, .idleSeconds] + .paging, use: idleThings),
+            Route(
+                .get, "retirements", "Retirements of topics, and the archives that are left of them", .account,
+                query: [.tenant] + .paging, use: retirements),
+            Route(
+                .get, "topics/{topic}/retirement", "The latest retirement of a topic", .viewer, query: [.environment],
+                use: retirement),
+            Route(
+                .post, "topics/{topic}/retirement", "Begin to retire a topic", .admin, query: [.environment],
+                use: retireTopic),
+            Route(
+                .post, "topics/{topic}/retirement/advance", "Begin the next step of a retirement now", .admin,
+                query: [.seenStep, .environment], use: advanceRetirement),
+            retirementRoute("keep", "End a retirement, and give all access back", SelfService.keepTopic),
+            retirementRoute("restore", "Make a retired topic again from its archive", SelfService.restoreTopic),
+            Route(
+                .delete, "topics/{topic}/archive", "Delete the archive of a retired topic for good", .admin,
+                query: [.environment], use: deleteArchive),
+        ]
+    }
+
+    private func idleThings(_ call: Call) async throws -> OK<List<IdleItem>> {
+        let days = try call.number(.idleDays, in: 0...3_650)
+        let seconds = try call.number(.idleSeconds, in: 0...86_400)
+        let things = try await service.idleThings(
+            of: call.query(.tenant), in: call.query(.environment),
+            forSeconds: Int64((days ?? (seconds == nil ? 30 : 0)) * 86_400 + (seconds ?? 0)), for: call.account)
+        return OK(List(try call.page(of: things), IdleItem.init))
+    }
+
+    private func retirements(_ call: Call) async throws -> OK<List<RetirementItem>> {
+        let retirements = try await service.retirements(of: call.query(.tenant), for: call.account)
+        return OK(List(try call.page(of: retirements), RetirementItem.init))
+    }
+
+    private func retirement(_ call: Call) async throws -> OK<LatestRetirement> {
+        let found = try await service.retirement(
+            of: call.path("topic"), in: call.query(.environment), for: call.account)
+        return OK(LatestRetirement(retirement: found.map(RetirementItem.init)))
+    }
+
+    private func retireTopic(_ call: Call, _ new: NewRetirement) async throws -> Created<RetirementItem> {
+        let retirement = try await call.service.retireTopic(
+            call.path("topic"), in: call.query(.environment), schedule: new.schedule, by: call.account)
+        return Created(RetirementItem(retirement))
+    }
+
+    private func retirementRoute(
+        _ verb: String, _ summary: String,
+        _ decide: @escaping @Sendable (SelfService) -> @Sendable (String, String?, Account) async throws -> Retirement
+    ) -> Route {
+        Route(.post, "topics/{topic}/retirement/\(verb)", summary, .admin, query: [.environment]) { call in
+            OK(
+                RetirementItem(
+                    try await decide(call.service)(call.path("topic"), call.query(.environment), call.account)))
+        }
+    }
+
+    private func advanceRetirement(_ call: Call) async throws -> OK<RetirementItem> {
+        let retirement = try await call.service.advanceRetirement(
+            of: call.path("topic"), from: call.choice(Retirement.Step.self, .seenStep), in: call.query(.environment),
+            by: call.account)
+        return OK(RetirementItem(retirement))
+    }
+
+    private func deleteArchive(_ call: Call) async throws -> Done {
+        try await call.service.deleteArchive(of: call.path("topic"), in: call.query(.environment), by: call.account)
+        return Done()
+    }
+}
+
+extension Parameter {
+    fileprivate static let seenStep = Parameter(
+        "from", Retirement.Step.self, meaning: "The step that the caller has seen; any other one is answered with 409")
+    fileprivate static let idleDays = Parameter(
+        name: "days", meaning: "Only what has been unused for this long; absent: 30, or 0 if `seconds` is given",
+        schema: ["type": "integer", "minimum": 0, "maximum": 3_650])
+    fileprivate static let idleSeconds = Parameter(
+        name: "seconds", meaning: "Added to `days`", schema: ["type": "integer", "minimum": 0, "maximum": 86_400])
+}
+
+extension IdleItem {
+    fileprivate init(_ thing: IdleThing) {
+        self.init(
+            kind: thing.kind, name: thing.name, tenant: thing.tenant, lastUsed: thing.lastUsedAt.map(Moment.init),
+            idleSince: Moment(thing.idleTime.lowerBound), idleSeconds: thing.idleSeconds, evidence: thing.evidence,
+            command: thing.command, step: thing.step)
+    }
+}
+
+extension RetirementItem {
+    fileprivate init(_ row: Retirement) {
+        self.init(
+            id: row.id, topic: row.topic, tenant: row.tenant, environment: row.environment, step: row.step,
+            summary: row.summary, state: row.state, stepBegan: Moment(row.stepBeganAt),
+            stepEnds: row.stepEndsAt.map(Moment.init), schedule: row.schedule, deniesAccess: row.deniesAccess,
+            reason: row.reason, archive: row.archivedRecordCount == nil ? nil : row.archive,
+            archivedRecords: row.archivedRecordCount, trouble: row.trouble?.reason, createdBy: row.createdBy,
+            createdAt: Moment(row.createdAt))
+    }
+}

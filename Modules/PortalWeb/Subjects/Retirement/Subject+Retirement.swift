@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+
+extension Subject {
+    /// Things that no client uses, and the retirement of topics in steps.
+    static let retirement = Subject(
+        routes: \.retirementRoutes,
+        pages: \.retirementPages,
+        contents: [IdleView.self],
+        templates: [Template("idle-item", PackageResources.idle_item_mustache)],
+        jobs: [.retirement],
+        indexedMembers: ["state", "tenant", "topic"])
+}
+
+extension PagePath {
+    static let idle = PagePath("idle")
+    static func idle(of team: String) -> PagePath { PagePath("teams", team, "idle") }
+    static func retire(_ topic: String) -> PagePath { PagePath("topics", topic, "retire") }
+    static func advance(_ topic: String) -> PagePath { PagePath("topics", topic, "advance") }
+    static func keep(_ topic: String) -> PagePath { PagePath("topics", topic, "keep") }
+    static func restore(_ topic: String) -> PagePath { PagePath("topics", topic, "restore") }
+}

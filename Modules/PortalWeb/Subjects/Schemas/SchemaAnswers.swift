@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import SchemaRegistry
+
+extension SchemaProposal {
+    var definition: SchemaDefinition {
+        SchemaDefinition(
+            format ?? .avro, typed: schema,
+            references: (references ?? []).map {
+                SchemaReference(name: $0.name, subject: $0.subject, version: $0.version)
+            })
+    }
+}
+
+extension SubjectBody {
+    init(_ subject: TopicSubject, settings: [String: String]?) {
+        self.init(
+            subject: subject.name.rawValue, level: subject.level,
+            validation: settings.map { SchemaValidation(of: subject.part, in: $0) },
+            deadLetterTopic: settings?[SchemaValidation.deadLetterSetting].flatMap { $0.isEmpty ? nil : $0 },
+            latest: subject.recent.first.map(VersionBody.init), versionCount: subject.numbers.count,
+            versions: subject.recent.map(VersionItem.init))
+    }
+}
+
+extension VersionItem {
+    init(_ version: SchemaVersion) {
+        self.init(
+            version: version.number, id: version.id.rawValue, format: version.definition.format,
+            registeredAt: version.timestamp == .none ? nil : Moment(version.timestamp))
+    }
+}
+
+extension VersionBody {
+    init(_ version: SchemaVersion) {
+        let item = VersionItem(version)
+        self.init(
+            version: item.version, id: item.id, format: item.format, registeredAt: item.registeredAt,
+            schema: version.definition.readableText,
+            references: version.definition.references.map {
+                ReferenceBody(name: $0.name, subject: $0.subject, version: $0.version)
+            })
+    }
+}
+
+extension SchemaDiff {
+    /// The hunks as a unified diff writes them; empty without changes.
+    var hunkText: String { hunks().flatMap { [$0.header] + $0.lines.map(\.markedText) }.map { "\($0)\n" }.joined() }
+}
+
+extension CheckBody {
+    init(_ check: SchemaCheck) {
+        self.init(
+            isAllowed: check.objection == nil, level: check.level,
+            objections: check.objection?.reasons.map(ReasonBody.init) ?? [],
+            conflictingVersion: check.objection?.version, existingVersion: check.existingNumber,
+            diff: check.diff.hunkText, breaksReaders: check.readers.map(BreakageBody.init),
+            breaksWriters: check.writers.map(BreakageBody.init))
+    }
+}
+
+extension BreakageBody {
+    fileprivate init(_ breakage: SchemaCheck.Breakage) {
+        self.init(
+            reasons: breakage.reasons.map(ReasonBody.init),
+            applications: breakage.applications.map {
+                Application(name: $0.application, tenant: $0.tenant, contact: $0.contact)
+            }, groups: breakage.groups)
+    }
+}
+
+extension ReasonBody {
+    fileprivate init(_ reason: Incompatibility) {
+        self.init(kind: reason.kind, path: reason.path, message: reason.message)
+    }
+}
+
+extension RecordPart {
+    /// Reads the step of a URL that names the part.
+    init(path step: String) throws {
+        guard let part = Self(rawValue: step.lowercased()) else {
+            throw Problem(.notFound, "a topic has schemas for 'value' and 'key', not for '\(step)'")
+        }
+        self = part
+    }
+}

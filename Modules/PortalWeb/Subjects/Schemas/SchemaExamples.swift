@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import SchemaRegistry
+
+extension SchemaPage {
+    static let examples = [
+        SchemaPage(
+            heading: "Schema of payments.orders", topic: "payments.orders", topicHref: .topic("payments.orders"),
+            subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
+            otherHref: .schema(of: "payments.orders", "key"), otherHeading: "The schema of its keys",
+            environment: "staging", changeHref: .schemaChange(of: "payments.orders", "value"),
+            rulesHref: .schemaRules(of: "payments.orders", "value"), versions: [.example],
+            comparison: Comparison(diffTitle: "Changes from version 1 to 2", diff: .example, choices: [.example]),
+            shown: Shown(edition: "Version 2 · Avro", schema: .example)),
+        SchemaPage(
+            heading: "Schema of payments.orders", topic: "payments.orders", topicHref: .topic("payments.orders"),
+            subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
+            otherHref: .schema(of: "payments.orders", "key"), otherHeading: "The schema of its keys", environment: nil,
+            noSchema: NoSchemaView(
+                subject: "payments.orders-value", addHref: .schemaChange(of: "payments.orders", "value"))),
+    ]
+}
+
+extension ProposalPage {
+    static let examples = [
+        ProposalPage(
+            form: .example,
+            check: SchemaCheckView(
+                tone: "warning", verdict: "Allowed, but it breaks both readers and writers.",
+                breakages: [
+                    .init(
+                        breaks: "It would break readers", advice: "Update them before any writer.",
+                        reasons: [
+                            Incompatibility(kind: "TYPE_MISMATCH", path: "/fields/0", message: "An int is no long.")
+                        ], users: [TopicUser(application: "reports.daily", tenant: "reports", contact: "#reports")],
+                        readingGroups: ["reports.totals"]),
+                    .init(breaks: "It would break writers", advice: "", reasons: [], nobody: "No application writes."),
+                ], diffTitle: "Changes from version 1", diff: .example)),
+        ProposalPage(
+            form: .example),
+    ]
+}
+
+extension SchemaPanel {
+    static let example = SchemaPanel(
+        parts: [
+            Part(
+                schemaHeading: "Schema", edition: "Version 2 · Avro",
+                schemaHref: .schema(of: "payments.orders", "value"),
+                changeHref: .schemaChange(of: "payments.orders", "value"), promises: "Any change is allowed.",
+                predates: "It was registered before the topic was created.", schema: .example, versions: [.example])
+        ])
+}
+
+extension SchemaTextView {
+    fileprivate static let example = SchemaTextView(
+        SchemaDefinition(
+            .avro,
+            #"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long", "doc": "Its number"}]}"#,
+            references: [SchemaReference(name: "Money", subject: "payments.money", version: 1)]))
+}
+
+extension VersionRow {
+    fileprivate static let example = VersionRow(
+        number: 2, versionHref: .schema(of: "payments.orders", "value").with("to", 2), isShown: true,
+        registered: .example)
+}
+
+extension DiffView {
+    fileprivate static let example = DiffView(
+        SchemaDiff(from: "id\nint\n", to: "id\nlong\n"))
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import SchemaRegistry
+internal import Tenancy
+
+/// The form that proposes a schema, with the result of the check beside it.
+struct ProposalPage: PageContent {
+    static let template = Template("schema-change", PackageResources.schema_change_mustache)
+
+    var form: FormView
+    var check: SchemaCheckView?
+
+    var answer: PageAnswer { .page(PageView(form.heading, at: .topics, self)) }
+}
+
+// MARK: Proposing a schema
+
+extension PortalPages {
+    private static let exampleSchema = """
+        {
+          "type": "record",
+          "name": "Order",
+          "fields": [
+            {"name": "id", "type": "long", "doc": "The order’s number"},
+            {"name": "note", "type": ["null", "string"], "default": null}
+          ]
+        }
+        """
+
+    /// Starts from the latest version, or from an example.
+    @Sendable func proposeSchema(_ visit: Visit) async throws -> PageAnswer {
+        let (topic, part) = try await subjectToChange(visit)
+        let registry = try service.registry(of: topic, for: visit.account)
+        var definition = SchemaDefinition(.avro, Self.exampleSchema)
+        if let latest = try await registry.subject(part, of: topic.name, recent: 1).recent.first {
+            definition = latest.definition
+            definition.text = latest.definition.readableText
+        }
+        let references = definition.references.map { "\($0.name) \($0.subject) \($0.version)" }
+        let form = proposalForm(
+            part, of: topic, format: definition.format, text: definition.text,
+            references: references.joined(separator: "\n"), visit)
+        return ProposalPage(form: form).answer
+    }
+
+    @Sendable func changeSchema(_ visit: Visit) async throws -> PageAnswer {
+        let (topic, part) = try await subjectToChange(visit)
+        let (format, text) = (SchemaFormat(rawValue: visit.values["format"]) ?? .avro, visit.values["schema"])
+        var page = ProposalPage(
+            form: proposalForm(
+                part, of: topic, format: format, text: text, references: visit.values["references"], visit))
+        do {
+            let proposal = SchemaDefinition(
+                format, typed: text, references: try .init(lines: visit.values["references"]))
+            let check = try await service.check(
+                proposal, as: part, of: topic.name, in: topic.environment, by: visit.account)
+            page.check = SchemaCheckView(check)
+            guard !visit.isPreview, check.objection == nil else { return page.answer }
+            let version = try await service.register(
+                proposal, as: part, of: topic.name, in: topic.environment, by: visit.account)
+            return .seeOther(href(part, of: topic, version: version.number), .saved)
+        } catch let refusal as TenancyRefusal {
+            page.form.note(refusal)
+        } catch {
+            // An error page would lose the user's text, and would leave a stale verdict beside a live form.
+            guard let details = Problem(error)?.details else { throw error }
+            page.form.note(details.detail, at: "")
+        }
+        return page.answer
+    }
+
+    private func proposalForm(
+        _ part: RecordPart, of topic: OwnedTopic, format: SchemaFormat, text: String, references: String, _ visit: Visit
+    ) -> FormView {
+        var source = FormField.long("schema", "Schema", visit.values)
+        (source.value, source.isCode, source.rowCount) = (text, true, 22)
+        var imports = FormField.long(
+            "references", "Other schemas that it uses", visit.values,
+            help: "One on each line: its name in the text, its subject and its version, such as Money shop.money 1.",
+            isOptional: true)
+        (imports.value, imports.isCode, imports.rowCount) = (references, true, 2)
+        let formats = SchemaFormat.allCases.map { ($0.rawValue, $0.label) }
+        return FormView(
+            heading: "Propose a \(part.heading.lowercased()) for \(topic.name)",
+            intro: "Nothing changes before you register it.", action: href(part, of: topic, PagePath.schemaChange),
+            csrf: visit.session.csrfToken,
+            groups: [.init(fields: [.choice("format", "Format", format.rawValue, formats), source, imports])],
+            submit: "Register it", cancelHref: href(part, of: topic))
+    }
+
+    private func subjectToChange(_ visit: Visit) async throws -> (OwnedTopic, RecordPart) {
+        let topic = try await service.topicForSchemaChange(
+            visit.part("topic"), in: visit.environment, by: visit.account)
+        return (topic, try RecordPart(path: visit.part("part")))
+    }
+}
+
+extension [SchemaReference] {
+    /// Reads lines of the form `NAME SUBJECT VERSION`. The subject may contain spaces.
+    fileprivate init(lines: String) throws {
+        self = try lines.split(whereSeparator: \.isNewline).compactMap { line in
+            let words = line.split(whereSeparator: \.isWhitespace)
+            guard let name = words.first, let last = words.last else { return nil }
+            guard words.count >= 3, let version = SchemaVersion.number(String(last)) else {
+                throw TenancyRefusal.invalid(
+                    field: "references", "the line “\(line)” needs a name, a subject and a version", validValue: "")
+            }
+            let subject = words.dropFirst().dropLast().joined(separator: " ")
+            return SchemaReference(name: String(name), subject: subject, version: version)
+        }
+    }
+}
+
+// MARK: Level and validation
+
+extension PortalPages {
+    func rulesForm(_ visit: Visit) async throws -> FormView {
+        let (topic, part) = try await subjectToChange(visit)
+        let settings = try await service.environment(topic.environment).topic(topic.name, readers: false).settings
+        let level = try await service.registry(of: topic, for: visit.account).subject(part, of: topic.name, recent: 0)
+            .level
+        let values = visit.values
+        var deadLetters = FormField.name(
+            SchemaValidation.deadLetterSetting, "Topic for events that fail the check", values,
+            help: "A topic of your team. Empty: such events are refused, and the writer gets an error.",
+            isOptional: true)
+        if values.filled("level") == nil { deadLetters.value = settings[SchemaValidation.deadLetterSetting] ?? "" }
+        let fields = [
+            .choice(
+                "level", "Which changes are allowed?", values.filled("level") ?? level.rawValue,
+                help:
+                    "Backward: a new version reads older events. Forward: older versions read its events. Full: both.",
+                CompatibilityLevel.allCases.map { ($0.rawValue, $0.label) }),
+            .choice(
+                "validation", "What do the brokers check in each event?",
+                values.filled("validation") ?? SchemaValidation(of: part, in: settings).rawValue,
+                help:
+                    "Turn this on once all writers use the schema. The content of keys is checked if that of values is.",
+                SchemaValidation.allCases.map { ($0.rawValue, $0.label) }), deadLetters,
+        ]
+        return FormView(
+            heading: "Rules for the \(part.heading.lowercased()) of \(topic.name)",
+            action: href(part, of: topic, PagePath.schemaRules), csrf: visit.session.csrfToken,
+            groups: [.init(fields: fields)],
+            submit: "Save", cancelHref: href(part, of: topic))
+    }
+
+    @Sendable func editRules(_ visit: Visit) async throws -> PageAnswer {
+        let (topic, part) = try await subjectToChange(visit)
+        let edit = SchemaRulesEdit(
+            level: CompatibilityLevel(rawValue: visit.values["level"]),
+            validation: SchemaValidation(rawValue: visit.values["validation"]),
+            deadLetterTopic: visit.values[SchemaValidation.deadLetterSetting].filter { !$0.isWhitespace })
+        return try await submit(try await rulesForm(visit), at: .topics) {
+            try await service.editRules(edit, for: part, of: topic.name, in: topic.environment, by: visit.account)
+            return .seeOther(href(part, of: topic), .saved)
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import SchemaRegistry
+internal import Tenancy
+
+extension APIServer {
+    var schemaRoutes: [Route] {
+        [
+            Route(
+                .get, "topics/{topic}/schemas/{part}",
+                "The schema of a topic's values or keys, with versions and rules",
+                .account, query: [.environment, .limit], use: subject),
+            Route(
+                .patch, "topics/{topic}/schemas/{part}", "Set the compatibility level, and what the brokers validate",
+                .developer, query: [.environment], use: editRules),
+            Route(
+                .get, "topics/{topic}/schemas/{part}/versions/{version}", "One version of a schema, or `latest`",
+                .account, query: [.environment], use: version),
+            Route(
+                .get, "topics/{topic}/schemas/{part}/diff", "The difference between two versions of a schema", .account,
+                query: [.environment, .from, .to], use: diff),
+            Route(
+                .post, "topics/{topic}/schemas/{part}/check",
+                "Whether a schema is allowed and whom it would break; nothing is registered", .developer,
+                query: [.environment], use: check),
+            Route(
+                .post, "topics/{topic}/schemas/{part}/versions", "Register a schema as the next version", .developer,
+                query: [.environment], use: register),
+        ]
+    }
+
+    private func subject(_ call: Call) async throws -> OK<SubjectBody> {
+        let view = try await service.topic(call.path("topic"), in: call.query(.environment), for: call.account)
+        let registry = try service.registry(of: view.topic, for: call.account)
+        let subject = try await registry.subject(call.part, of: view.topic.name, recent: call.page().count)
+        return OK(SubjectBody(subject, settings: view.live?.settings))
+    }
+
+    private func editRules(_ call: Call, _ rules: SchemaRules) async throws -> OK<SubjectBody> {
+        try await service.editRules(
+            SchemaRulesEdit(level: rules.level, validation: rules.validation, deadLetterTopic: rules.deadLetterTopic),
+            for: call.part, of: call.path("topic"), in: call.query(.environment), by: call.account)
+        return try await subject(call)
+    }
+
+    private func version(_ call: Call) async throws -> OK<VersionBody> {
+        let text = try call.path("version")
+        guard let number = SchemaVersion.number(text) else { throw TenancyRefusal.notFound("version", name: text) }
+        return OK(VersionBody(try await fetch(number, call)))
+    }
+
+    private func diff(_ call: Call) async throws -> OK<DiffBody> {
+        let new = try await fetch(call.version(.to) ?? SchemaVersion.latest, call)
+        let (registry, topic) = try await registry(call)
+        let numbers = try await registry.subject(call.part, of: topic, recent: 0).numbers
+        var old: SchemaVersion?
+        if let number = try call.version(.from) ?? numbers.last(where: { $0 < new.number }) {
+            old = try await fetch(number, call)
+        }
+        let diff = SchemaDiff(from: old?.definition.readableText ?? "", to: new.definition.readableText)
+        return OK(DiffBody(from: old?.number, to: new.number, diff: diff.hunkText))
+    }
+
+    private func check(_ call: Call, _ proposal: SchemaProposal) async throws -> OK<CheckBody> {
+        let check = try await service.check(
+            proposal.definition, as: call.part, of: call.path("topic"), in: call.query(.environment), by: call.account)
+        return OK(CheckBody(check))
+    }
+
+    private func register(_ call: Call, _ proposal: SchemaProposal) async throws -> Created<VersionItem> {
+        let version = try await service.register(
+            proposal.definition, as: call.part, of: call.path("topic"), in: call.query(.environment), by: call.account)
+        return Created(VersionItem(version))
+    }
+
+    private func registry(_ call: Call) async throws -> (registry: VisibleRegistry, topic: String) {
+        let topic = try await service.entry(of: call.path("topic"), in: call.query(.environment), for: call.account)
+            .topic
+        return (try service.registry(of: topic, for: call.account), topic.name)
+    }
+
+    private func fetch(_ number: Int32, _ call: Call) async throws -> SchemaVersion {
+        let (registry, topic) = try await registry(call)
+        return try await registry.version(VersionKey(call.part.subject(of: topic), number))
+    }
+}
+
+extension Parameter {
+    fileprivate static let from = Parameter(name: "from", meaning: "The older version; absent: the one before `to`")
+    fileprivate static let to = Parameter(name: "to", meaning: "The newer version; absent: the latest")
+}
+
+extension Call {
+    fileprivate var part: RecordPart { get throws { try RecordPart(path: path("part")) } }
+
+    fileprivate func version(_ parameter: Parameter) throws -> Int32? {
+        try query(parameter).map { text in
+            guard let number = SchemaVersion.number(text) else {
+                throw Problem(field: parameter.name, "has to be the number of a version, or 'latest'", validValue: "1")
+            }
+            return number
+        }
+    }
+}

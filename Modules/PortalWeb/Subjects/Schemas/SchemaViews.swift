@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import SchemaRegistry
+
+/// One version of a schema: its fields, references and text.
+struct SchemaTextView: Sendable {
+    private static let fieldCountMax = 100
+
+    let fields: [SchemaField]
+    /// Says how many fields the table leaves out.
+    let moreFields: String?
+    let references: [String]
+    let source: String
+
+    init(_ definition: SchemaDefinition) {
+        let all = SchemaField.all(in: definition)
+        fields = Array(all.prefix(Self.fieldCountMax))
+        moreFields = all.count > fields.count ? Words.count(Int64(all.count - fields.count), "more field") : nil
+        references = definition.references.map {
+            "\($0.name) (version \($0.version) of \($0.subject))"
+        }
+        source = definition.readableText
+    }
+}
+
+/// A version in a list.
+struct VersionRow: Sendable {
+    let number: Int32
+    let versionHref: PagePath
+    let isShown: Bool
+    let registered: TimeText?
+}
+
+extension VersionRow {
+    init(_ version: SchemaVersion, href: PagePath, isShown: Bool = false) {
+        (number, versionHref, self.isShown) = (version.number, href, isShown)
+        registered = version.timestamp == .none ? nil : TimeText(version.timestamp)
+    }
+}
+
+/// The changed lines of a schema, with a few unchanged ones around them.
+struct DiffView: Sendable {
+    struct Hunk: Sendable {
+        let lines: [Line]
+    }
+
+    struct Line: Sendable {
+        /// `ins`, `del` or `span`.
+        let element: String
+        let line: String
+    }
+
+    let hunks: [Hunk]
+
+    init(_ diff: SchemaDiff) {
+        hunks = diff.hunks().map { hunk in
+            Hunk(
+                lines: hunk.lines.map { line in
+                    switch line {
+                    case .same: Line(element: "span", line: line.markedText)
+                    case .removed: Line(element: "del", line: line.markedText)
+                    case .added: Line(element: "ins", line: line.markedText)
+                    }
+                })
+        }
+    }
+}
+
+/// The result of checking a proposed schema, in sentences.
+struct SchemaCheckView: Sendable {
+    struct Breakage: Sendable {
+        let breaks, advice: String
+        let reasons: [Incompatibility]
+        var users: [TopicUser] = []
+        var readingGroups: [String] = []
+        /// Shown in place of the list of users.
+        var nobody: String?
+    }
+
+    /// The CSS class of the verdict.
+    let tone: String
+    let verdict: String
+    private(set) var breakages: [Breakage] = []
+    let diffTitle: String
+    let diff: DiffView
+}
+
+extension SchemaCheckView {
+    init(_ check: SchemaCheck) {
+        let latest = check.latestNumber.map { "version \($0)" }
+        (tone, verdict) = Self.verdict(of: check)
+        diffTitle = latest.map { "Changes from \($0)" } ?? "The first version"
+        diff = DiffView(check.diff)
+        // A conflict with the latest version is explained under the readers or the writers.
+        if let objection = check.objection, objection.version == nil || objection.version != check.latestNumber {
+            let title = objection.version.map { "It conflicts with version \($0)" } ?? "Why the registry refuses it"
+            breakages.append(Breakage(breaks: title, advice: "", reasons: objection.reasons))
+        }
+        guard let latest else { return }
+        if let readers = check.readers {
+            breakages.append(
+                Breakage(
+                    readers, "It would break readers",
+                    "Programs that read with \(latest) cannot read the new events. Update them before any writer.",
+                    nobody: "No application has access to read the topic, and no group reads it."))
+        }
+        if let writers = check.writers {
+            breakages.append(
+                Breakage(
+                    writers, "It would break writers",
+                    "Events written with \(latest), stored ones included, cannot be read with the new schema. "
+                        + "Update the writers before any reader.",
+                    nobody: "No application has access to write to the topic."))
+        }
+    }
+
+    private static func verdict(of check: SchemaCheck) -> (tone: String, text: String) {
+        if let number = check.existingNumber { return ("notice", "This is version \(number): nothing would change.") }
+        if check.objection != nil { return ("problem", "Not allowed. \(check.level.meaning)") }
+        if check.latestNumber == nil { return ("notice", "Allowed. This becomes the first version.") }
+        return switch (check.readers, check.writers) {
+        case (nil, nil): ("notice", "Allowed, and it breaks nobody.")
+        case (_, nil): ("warning", "Allowed, but readers have to be updated first.")
+        case (nil, _): ("warning", "Allowed, but writers have to be updated first.")
+        default: ("warning", "Allowed, but it breaks both readers and writers.")
+        }
+    }
+}
+
+extension SchemaCheckView.Breakage {
+    fileprivate init(_ breakage: SchemaCheck.Breakage, _ title: String, _ advice: String, nobody: String) {
+        self.init(
+            breaks: title, advice: advice, reasons: breakage.reasons, users: breakage.applications,
+            readingGroups: breakage.groups,
+            nobody: breakage.applications.isEmpty && breakage.groups.isEmpty ? nobody : nil)
+    }
+}
+
+extension SchemaFormat {
+    var label: String {
+        switch self {
+        case .avro: "Avro"
+        case .json: "JSON Schema"
+        case .protobuf: "Protobuf"
+        }
+    }
+}
+
+extension CompatibilityLevel {
+    /// What the level promises, for a reader who does not know the registry's names.
+    var meaning: String {
+        switch self {
+        case .none: "Any change is allowed, even one that breaks programs."
+        case .backward: "A new version has to read the events of the version before it."
+        case .backwardTransitive: "A new version has to read the events of all earlier versions."
+        case .forward: "Events of a new version have to be readable with the version before it."
+        case .forwardTransitive: "Events of a new version have to be readable with all earlier versions."
+        case .full: "A new version and the one before it have to read each other’s events."
+        case .fullTransitive: "All versions have to read each other’s events."
+        }
+    }
+
+    /// Short enough for a menu on a phone.
+    var label: String {
+        switch self {
+        case .none: "None: any change"
+        case .backward: "Backward: readers update first"
+        case .backwardTransitive: "Backward, with all versions"
+        case .forward: "Forward: writers update first"
+        case .forwardTransitive: "Forward, with all versions"
+        case .full: "Full: update in any order"
+        case .fullTransitive: "Full, with all versions"
+        }
+    }
+}
+
+extension SchemaValidation {
+    var label: String {
+        switch self {
+        case .off: "Nothing"
+        case .id: "That it names one of these schemas"
+        case .payload: "That its content fits the schema"
+        }
+    }
+
+    /// - Parameter deadLetterTopic: Empty if the brokers refuse invalid records.
+    func meaning(deadLetterTopic: String) -> String {
+        guard self != .off else { return "The brokers do not check events against it." }
+        let events = self == .id ? "Events that name none of its versions" : "Events that do not fit it"
+        return "\(events) \(deadLetterTopic.isEmpty ? "are refused" : "go to \(deadLetterTopic)")."
+    }
+}
+
+extension RecordPart {
+    var heading: String { self == .value ? "Schema" : "Key schema" }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension Subject {
+    /// Tenants, which the pages call teams, with their members and quotas.
+    static let tenants = Subject(
+        routes: \.tenantRoutes,
+        pages: \.teamPages,
+        contents: [TeamsView.self, TeamView.self],
+        jobs: [.quotas],
+        provisionedRows: [ClusterQuota.self],
+        indexedMembers: ["account", "state", "tenant"])
+}
+
+extension PagePath {
+    static let teams = PagePath("teams")
+    static let newTeam = PagePath("teams", "new")
+    static func team(_ team: String) -> PagePath { PagePath("teams", team) }
+    static func editTeam(_ team: String) -> PagePath { PagePath("teams", team, "edit") }
+    static func deleteTeam(_ team: String) -> PagePath { PagePath("teams", team, "delete") }
+    static func members(of team: String) -> PagePath { PagePath("teams", team, "members") }
+    static func webhooks(of team: String) -> PagePath { PagePath("teams", team, "webhooks") }
+    static func removeWebhook(of team: String, _ webhook: String) -> PagePath {
+        PagePath("teams", team, "webhooks", webhook, "remove")
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var tenantRoutes: [Route] {
+        [
+            Route(.post, "tenants", "Make a tenant, and be its administrator", .account, use: createTenant),
+            Route(.get, "tenants", "The tenants that I belong to", .account, query: .paging, use: tenants),
+            Route(.get, "tenants/{tenant}", "One tenant", .viewer, use: tenant),
+            Route(
+                .patch, "tenants/{tenant}", "Change what people know of a tenant", .admin, isVersioned: true,
+                use: editTenant),
+            Route(
+                .delete, "tenants/{tenant}", "Delete a tenant that owns nothing", .admin, isVersioned: true,
+                use: deleteTenant),
+            Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota),
+            Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members),
+            Route(.put, "tenants/{tenant}/members/{account}", "Give somebody a role", .admin, use: setRole),
+            Route(
+                .delete, "tenants/{tenant}/members/{account}", "Take somebody's role away", .admin, use: removeMember),
+        ]
+    }
+
+    // MARK: Tenants
+
+    private func createTenant(_ call: Call, _ new: NewTenant) async throws -> Created<TenantView> {
+        if let tenant = try await call.repeated(Tenant.self) { return Created(TenantView(tenant)) }
+        let tenant = try await call.service.createTenant(
+            new.name, costCentre: new.costCentre ?? "", contact: new.contact ?? "", by: call.account)
+        return Created(TenantView(tenant))
+    }
+
+    private func tenants(_ call: Call) async throws -> OK<List<TenantView>> {
+        OK(List(try call.page(of: await service.tenants(of: call.account)), TenantView.init))
+    }
+
+    private func tenant(_ call: Call) async throws -> OK<TenantView> {
+        let tenant = try await service.tenant(call.path("tenant"), for: call.account)
+        return OK(TenantView(tenant), version: try tenant.version())
+    }
+
+    private func editTenant(_ call: Call, _ edit: TenantEdit) async throws -> OK<TenantView> {
+        let name = try call.path("tenant")
+        let tenant = try await call.editing(Tenant.self, name).updateTenant(
+            name, costCentre: edit.costCentre, contact: edit.contact, by: call.account)
+        return OK(TenantView(tenant), version: try tenant.version())
+    }
+
+    private func deleteTenant(_ call: Call) async throws -> Done {
+        let name = try call.path("tenant")
+        try await call.editing(Tenant.self, name).deleteTenant(name, by: call.account)
+        return Done()
+    }
+
+    private func setQuota(_ call: Call, _ quota: Quota) async throws -> Done {
+        let limits = TenantQuota(
+            produced: quota.producedBytesPerSecond, consumed: quota.consumedBytesPerSecond, stored: quota.storedBytes,
+            partitions: quota.partitions)
+        try await service.setQuota(limits, of: call.path("tenant"), by: call.account)
+        return Done()
+    }
+
+    // MARK: Members
+
+    private func members(_ call: Call) async throws -> OK<List<MemberView>> {
+        let members = try await service.members(of: call.path("tenant"), for: call.account)
+        return OK(List(try call.page(of: members)) { MemberView(email: $0.account, role: $0.role) })
+    }
+
+    private func setRole(_ call: Call, _ change: RoleChange) async throws -> Done {
+        try await service.setRole(change.role, of: call.path("account"), in: call.path("tenant"), by: call.account)
+        return Done()
+    }
+
+    private func removeMember(_ call: Call) async throws -> Done {
+        try await service.setRole(nil, of: call.path("account"), in: call.path("tenant"), by: call.account)
+        return Done()
+    }
+}
+
+extension TenantView {
+    fileprivate init(_ tenant: Tenant) {
+        self.init(
+            name: tenant.name, costCentre: tenant.costCentre, contact: tenant.contact, createdBy: tenant.createdBy,
+            createdAt: Moment(tenant.createdAt),
+            quota: tenant.quota.map {
+                Quota(
+                    producedBytesPerSecond: $0.produced, consumedBytesPerSecond: $0.consumed, storedBytes: $0.stored,
+                    partitions: $0.partitions)
+            }, slowedToBytesPerSecond: tenant.slowedTo)
+    }
+}

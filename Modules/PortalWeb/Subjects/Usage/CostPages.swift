@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import Metering
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+internal import Usage
+
+// What a team costs and uses.
+extension PortalPages {
+    private static let chartDayCount = 30
+
+    var costPages: [PageRoute] {
+        [
+            .get(.costs) { try await $0.account.isPlatformAdmin ? showAllStatements($0) : showOwnTeams($0) },
+            .get(.costs(of: ":team"), showCosts),
+            .get(.budget(of: ":team"), showBudgetForm),
+            .post(.budget(of: ":team"), setBudget),
+        ]
+    }
+
+    private func showOwnTeams(_ visit: Visit) async throws -> PageAnswer {
+        let teams = try await service.overview(for: visit.account).memberships.map(\.tenant)
+        if teams.count == 1 { return .seeOther(.costs(of: teams[0])) }
+        var rows: [[TableView.Cell]] = []
+        for team in teams {
+            let status = try await service.budget(of: team, for: visit.account)
+            let money = status.bill.currency.words
+            rows.append([
+                .init(team, href: .costs(of: team)),
+                .init(money(status.bill.sum), isWarning: status.level ?? .within > .within),
+                .init(money(status.forecast)),
+            ])
+        }
+        var panel = Panel(title: "Your teams", table: TableView(["Team", "This month", "Forecast"], rows: rows))
+        if teams.isEmpty {
+            panel.text = "You are in no team yet. Once you are, you find here what it uses and what that costs."
+            panel.link = PageLink("Make a team", .newTeam)
+        }
+        let report = ReportView(
+            heading: "Costs", intro: Self.whoPays, links: [PageLink("Prices", .prices)], panels: [panel])
+        return .page(PageView(report, at: .costs))
+    }
+
+    static let whoPays = "A team pays for what its applications write and read, and for what its topics keep."
+
+    @Sendable private func showCosts(_ visit: Visit) async throws -> PageAnswer {
+        let (team, account) = (try await service.tenant(try visit.part("team"), for: visit.account), visit.account)
+        let days = Day(.now).advanced(by: 1 - Self.chartDayCount)...Day(.now)
+        async let quota = quotaPanel(of: team)
+        let status = try await service.budget(of: team.name, for: account)
+        let usage = try await service.usage(of: team.name, in: days, byDay: true, for: account)
+        let (trend, currency) = try await service.costs(of: team.name, in: days, for: account)
+        let bills = try await service.bills(of: team.name, for: account)
+
+        var report = ReportView(
+            heading: "Costs of \(team.name)", intro: Self.whoPays,
+            links: [
+                PageLink("Statement", status.bill.href), PageLink("Idle things", .idle(of: team.name)),
+                PageLink("Prices", .prices), PageLink("The team", .team(team.name)),
+            ], warnings: team.warnings + usage.warnings, facts: status.facts, hasColumns: true)
+        if try await service.role(of: account, in: team.name) == .admin {
+            let label = status.terms == nil ? "Set a budget" : "Change the budget"
+            report.buttons = [PageLink(label, .budget(of: team.name))]
+        }
+        if usage.items.isEmpty, trend.movers.isEmpty {
+            report.panels = [
+                Panel(
+                    title: "Nothing was used in the last \(days.count) days",
+                    text: "Make a topic and send an event. Within a minute or two, this page shows cost and traffic "
+                        + "by day, and which topics cause them.", link: PageLink("Send the first event", .start))
+            ]
+        } else {
+            report.panels = [
+                Panel("Cost by day", days, [.init("Cost", trend.amounts)], words: currency.words),
+                Panel("Traffic by day", days, usage.series, words: Words.size), moversPanel(trend, in: currency),
+            ]
+        }
+        report.panels += [await quota, Self.monthsPanel(bills)]
+        return .page(PageView(report, at: .costs))
+    }
+
+    private func moversPanel(_ trend: CostTrend, in currency: Currency) -> Panel {
+        let rows = trend.movers.map { mover -> [TableView.Cell] in
+            [
+                .init(
+                    mover.topic, note: tags(in: mover.environment).first,
+                    href: href(.topic(mover.topic), in: mover.environment)),
+                .init(
+                    (mover.change > 0 ? "+" : "") + currency.words(mover.change),
+                    note: "to \(currency.words(mover.amount))"),
+            ]
+        }
+        let comparison = "in the last \(trend.days.count) days, against the \(trend.days.count) days before."
+        return Panel(
+            title: "What changed most",
+            text: rows.isEmpty ? "No topic’s cost has changed \(comparison)" : "The cost of topics \(comparison)",
+            table: TableView(["Topic", "Change"], rows: rows))
+    }
+
+    private static func monthsPanel(_ bills: [Monthly<Bill>]) -> Panel {
+        let rows = bills.map { bill -> [TableView.Cell] in
+            [
+                .init(Words.month(bill.value.month), href: bill.value.href), .init(bill.tariff.state),
+                .init(bill.value.currency.words(bill.value.sum)),
+            ]
+        }
+        return Panel(title: "Statements", table: TableView(["Month", "State", "Sum"], rows: rows))
+    }
+
+    private func quotaPanel(of team: Tenant) async -> Panel {
+        let quota = team.effectiveQuota
+        guard !quota.isUnlimited else {
+            return Panel(title: "Quota", text: "The team has no quota. The platform’s administrators can set one.")
+        }
+        let rate: (Int64) -> String = { "\(Words.size($0))/s" }
+        let limits: [(name: String, key: QuotaKey, limit: Int64?, words: (Int64) -> String)] = [
+            ("Writing", .producerByteRate, quota.produced, rate), ("Reading", .consumerByteRate, quota.consumed, rate),
+            ("Storage", .storageBytes, quota.stored, Words.size),
+            ("Partitions", .partitionCount, quota.partitions, Words.grouped),
+        ]
+        var rows: [[TableView.Cell]] = []
+        for environment in service.environments {
+            let known = await unlessSlow { try await environment.quotaUse(of: team.name) }
+            for (name, key, limit, words) in limits {
+                guard let limit else { continue }
+                let used = known?[key]
+                rows.append([
+                    .init(name, note: tags(in: environment.name).first),
+                    .init(used.map(words) ?? "not known", isWarning: used ?? 0 >= limit - limit / 10),
+                    .init(words(limit)),
+                ])
+            }
+        }
+        return Panel(
+            title: "Quota", text: "What the team may use on all brokers together.",
+            table: TableView(["Limit", "Used now", "Allowed"], rows: rows))
+    }
+}
+
+extension BudgetStatus {
+    fileprivate var facts: [Fact] {
+        let money = bill.currency.words
+        var budget = Fact(fact: "Budget", figure: "None", meaning: "a budget warns the team in time")
+        if let terms {
+            let rest = terms.amount - bill.sum
+            budget = Fact(
+                fact: "Budget", figure: money(terms.amount),
+                meaning: rest < 0 ? "exceeded by \(money(-rest))" : "\(money(rest)) are left",
+                isWarning: level != .within)
+        }
+        let isOver = forecast > terms?.amount ?? .max
+        return [
+            Fact(fact: "This month so far", figure: money(bill.sum), meaning: bill.mode.meaning),
+            Fact(
+                fact: "Forecast", figure: money(forecast),
+                meaning: isOver ? "more than the budget" : "if the month goes on like this", isWarning: isOver),
+            budget,
+        ]
+    }
+}
+
+extension Tenant {
+    fileprivate var warnings: [String] {
+        guard let slowedTo else { return [] }
+        return [
+            "The budget is exceeded, so the team is slowed to \(Words.size(slowedTo)) a second until the budget is "
+                + "raised or the month ends. No event is lost."
+        ]
+    }
+}
+
+extension UsageSummary {
+    fileprivate var series: [DayChart.Series] {
+        let sums = Dictionary(grouping: items, by: \.key.day).mapValues {
+            $0.reduce(into: Consumption()) { $0 += $1.use }
+        }
+        return [
+            .init("Written", days.map { sums[$0]?.written.byteCount ?? 0 }),
+            .init("Read", days.map { sums[$0]?.read.byteCount ?? 0 }),
+        ]
+    }
+}

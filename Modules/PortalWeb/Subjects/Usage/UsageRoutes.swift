@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Ledger
+internal import PortalAPI
+internal import PortalService
+internal import Usage
+
+extension APIServer {
+    /// A page has room for one item for each topic of a large cluster.
+    private static let usageCountMax = 10_000
+
+    var usageRoutes: [Route] {
+        [
+            Route(
+                .get, "tenants/{tenant}/usage", "What a tenant used, by topic and application", .viewer,
+                query: [.firstDay, .lastDay, .usageSplit, .usageScope, .cursor], use: usage),
+            Route(
+                .get, "tenants/{tenant}/costs", "A tenant's cost by day, and the topics whose cost changed most",
+                .viewer, query: [.firstDay, .lastDay], use: costs),
+            Route(
+                .get, "topics/{topic}/costs", "What a topic costs in a month, and which applications it serves",
+                .viewer, query: [.month, .environment], use: topicCosts),
+            Route(.get, "tenants/{tenant}/budget", "A tenant's budget, cost and forecast", .viewer, use: budget),
+            Route(.put, "tenants/{tenant}/budget", "Set what a tenant may spend in a month", .admin, use: setBudget),
+            Route(.delete, "tenants/{tenant}/budget", "Remove a tenant's budget", .admin, use: removeBudget),
+        ]
+    }
+
+    private func usage(_ call: Call) async throws -> OK<UsageView> {
+        let usage = try await service.usage(
+            of: call.path("tenant"), in: call.days(), byDay: call.choice(UsageSplit.self, .usageSplit) == .day,
+            includesOthers: call.choice(UsageScope.self, .usageScope) == .others, for: call.account)
+        let start = try call.page().start
+        let rest = usage.items.dropFirst(start)
+        return OK(
+            UsageView(
+                from: usage.days.lowerBound, to: usage.days.upperBound,
+                items: rest.prefix(Self.usageCountMax).map(UsageItem.init), total: UsageTotal(usage.total),
+                warnings: usage.warnings,
+                next: rest.count > Self.usageCountMax ? "\(start + Self.usageCountMax)" : nil))
+    }
+
+    private func costs(_ call: Call) async throws -> OK<CostsView> {
+        let (trend, currency) = try await service.costs(of: call.path("tenant"), in: call.days(), for: call.account)
+        return OK(
+            CostsView(
+                from: trend.days.lowerBound, to: trend.days.upperBound, currency: currency,
+                minorDigits: currency.digitCount, sum: trend.sum, previousSum: trend.previousSum,
+                days: zip(trend.days, trend.amounts).map { CostsView.DayCost(day: $0, amount: $1) },
+                movers: trend.movers.map {
+                    CostsView.Mover(
+                        environment: $0.environment, topic: $0.topic, amount: $0.amount,
+                        previousAmount: $0.previousAmount, change: $0.change)
+                }))
+    }
+
+    private func topicCosts(_ call: Call) async throws -> OK<TopicCosts> {
+        let (topic, month) = (try call.path("topic"), try call.query(.month).map(Month.read) ?? .current)
+        let cost = try await service.cost(
+            ofTopic: topic, in: call.query(.environment), during: month, for: call.account)
+        let charges = cost.value.items.filter { $0.item.meter != .reuse }
+        return OK(
+            TopicCosts(
+                topic: topic, month: month, state: MonthState(cost.tariff), currency: cost.tariff.currency,
+                minorDigits: cost.tariff.currency.digitCount, sum: cost.value.sum, credit: cost.value.credit,
+                meters: charges.shares(\.item.amount) { $0.item.meter.rawValue }.map(ShareView.init),
+                users: cost.value.users.map {
+                    TopicCosts.User(
+                        application: $0.application, payer: $0.payer, bytesIn: $0.writtenByteCount,
+                        bytesOut: $0.readByteCount, amount: $0.amount)
+                }, warnings: cost.warnings))
+    }
+
+    // MARK: Budgets
+
+    private func budget(_ call: Call) async throws -> OK<BudgetView> {
+        let status = try await service.budget(of: call.path("tenant"), for: call.account)
+        let (bill, terms) = (status.bill, status.terms)
+        return OK(
+            BudgetView(
+                tenant: bill.tenant, month: bill.month, currency: bill.currency, minorDigits: bill.currency.digitCount,
+                spent: bill.sum, forecast: status.forecast, isSlowed: status.slowedTo != nil, amount: terms?.amount,
+                warningPercent: terms?.warningPercent, slowToBytesPerSecond: terms?.slowToBytesPerSecond,
+                state: status.level))
+    }
+
+    private func setBudget(_ call: Call, _ new: NewBudget) async throws -> OK<BudgetView> {
+        let terms = Budget.Terms(
+            amount: new.amount, warningPercent: new.warningPercent, slowToBytesPerSecond: new.slowToBytesPerSecond)
+        try await service.setBudget(terms, of: call.path("tenant"), by: call.account)
+        return try await budget(call)
+    }
+
+    private func removeBudget(_ call: Call) async throws -> Done {
+        try await service.setBudget(nil, of: call.path("tenant"), by: call.account)
+        return Done()
+    }
+}
+
+extension Parameter {
+    fileprivate static let month = Parameter(name: "month", meaning: "Such as 2027-12; absent: the running month")
+    fileprivate static let usageSplit = Parameter(
+        "by", UsageSplit.self, meaning: "`day` gives one item for each day, topic and application")
+    fileprivate static let usageScope = Parameter(
+        "include", UsageScope.self, meaning: "`others` adds what other tenants did with this tenant's topics")
+}
+
+extension UsageItem {
+    fileprivate init(_ item: UsageSummary.Item) {
+        let (key, total) = (item.key, UsageTotal(item.use))
+        self.init(
+            day: key.day, environment: key.environment, topic: key.topic, application: key.application,
+            owner: key.owner, payer: key.payer, groups: item.groups, bytesIn: total.bytesIn, bytesOut: total.bytesOut,
+            recordsIn: total.recordsIn, recordsOut: total.recordsOut, requestsIn: total.requestsIn,
+            requestsOut: total.requestsOut, replicatedBytes: total.replicatedBytes,
+            crossRackBytes: total.crossRackBytes, storedByteHours: total.storedByteHours,
+            partitionSeconds: total.partitionSeconds, partitionHours: total.partitionHours)
+    }
+}

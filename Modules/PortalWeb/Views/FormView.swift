@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tenancy
+
+/// A form, as its template shows it.
+struct FormView: PageContent {
+    static let template = Template("form", PackageResources.form_mustache)
+
+    struct Group: Sendable {
+        var title: String?
+        var number: Int?
+        var explanation: String?
+        var fields: [FormField]
+    }
+
+    var heading: String
+    var intro: String?
+    var action: PagePath
+    var csrf: String
+    /// An error that belongs to no single field.
+    var problem: String?
+    var groups: [Group]
+    /// Whether the page's script previews the result while the user types.
+    var isLive = false
+    /// What submitting the form will do, in sentences.
+    var summary = ""
+    var submit: String
+    var cancelHref: PagePath?
+}
+
+/// One question of a form.
+struct FormField: Sendable {
+    struct Option: Sendable {
+        let choice: String
+        let text: String
+        let isChosen: Bool
+    }
+
+    var name: String
+    var label: String
+    var value = ""
+    var help = ""
+    /// The type of the `input`; nil for another element.
+    var input: String? = "text"
+    var isLong = false
+    var rowCount = 3
+    /// Whether a long field holds source text: monospaced, and without spell check.
+    var isCode = false
+    var isChoice = false
+    var options: [Option] = []
+    var isOptional = false
+    /// Turns off the browser's automatic capitals and spell check, for names in the cluster.
+    var isName = false
+    var autocomplete: String?
+    var error: String?
+    /// A valid value that the user can accept with one click.
+    var remedy: String?
+
+    static func name(
+        _ name: String, _ label: String, _ values: FormValues, help: String, isOptional: Bool = false
+    ) -> FormField {
+        FormField(
+            name: name, label: label, value: values[name], help: help, isOptional: isOptional, isName: true,
+            autocomplete: "off")
+    }
+
+    static func text(
+        _ name: String, _ label: String, _ values: FormValues, help: String = "", isOptional: Bool = true
+    ) -> FormField {
+        FormField(name: name, label: label, value: values[name], help: help, isOptional: isOptional)
+    }
+
+    static func long(
+        _ name: String, _ label: String, _ values: FormValues, help: String = "", isOptional: Bool = false
+    ) -> FormField {
+        FormField(
+            name: name, label: label, value: values[name], help: help, input: nil, isLong: true, isOptional: isOptional)
+    }
+
+    static func choice(
+        _ name: String, _ label: String, _ chosen: String, help: String = "", _ options: [(String, String)]
+    ) -> FormField {
+        FormField(
+            name: name, label: label, help: help, input: nil, isChoice: true,
+            options: options.map { Option(choice: $0, text: $1, isChosen: $0 == chosen) })
+    }
+}
+
+extension FormView {
+    /// Shows an error beside the field, or at the top of the form if there is no such field.
+    mutating func note(_ message: String, at field: String, remedy: String = "") {
+        for group in groups.indices {
+            for index in groups[group].fields.indices where groups[group].fields[index].name == field {
+                groups[group].fields[index].error = Words.sentence(message)
+                groups[group].fields[index].remedy = remedy.isEmpty ? nil : remedy
+                return
+            }
+        }
+        problem = Words.sentence(message)
+    }
+
+    /// - Parameter subject: The field that shows refusals about the name of the new object.
+    mutating func note(_ refusal: TenancyRefusal, subject: String = "name") {
+        switch refusal {
+        case .invalid(let field, let message, let validValue):
+            note(message, at: field == "name" ? subject : field, remedy: validValue)
+        case .alreadyExists(let what, let name): note("the \(what) \(name) exists already", at: subject)
+        case .notFound(let what, let name): note("there is no \(what) \(name)", at: "")
+        case .forbidden(let needed): note("this needs \(needed)", at: "")
+        case .conflict(let message): note(message, at: "")
+        }
+    }
+}

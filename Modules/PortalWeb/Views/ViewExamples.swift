@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Usage
+
+extension Layout {
+    static let examples = [
+        Layout(
+            assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", notice: "Saved.", person: "Ann Lee",
+            isAccount: true, search: "orders", menu: entries(at: .topics, waiting: 2)),
+        Layout(
+            assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>"),
+    ]
+}
+
+extension Trouble {
+    static let examples = [
+        Trouble(
+            heading: "There is nothing here", explanation: "The address may have a slip.", nextHref: "/",
+            nextText: "Home")
+    ]
+}
+
+extension FormView {
+    static let examples = [
+        FormView(
+            heading: "New topic", intro: "A topic holds events of one kind.", action: .newTopic, csrf: "CSRF",
+            problem: "This needs a team.",
+            groups: [
+                Group(
+                    title: "Your topic", number: 1, explanation: "Its name begins with that of the team.",
+                    fields: [
+                        FormField(
+                            name: "name", label: "Name", value: "Orders!", isName: true, autocomplete: "off",
+                            error: "Has to be in lower case.", remedy: "orders"),
+                        .choice("team", "Team", "payments", [("payments", "Payments"), ("reports", "Reports")]),
+                        .long("purpose", "What for?", FormValues("purpose=Totals"), isOptional: true),
+                        FormField(name: "schema", label: "Schema", input: nil, isLong: true, isCode: true),
+                    ])
+            ], isLive: true, summary: "Nothing is created before you send this.", submit: "Create the topic",
+            cancelHref: .topics),
+        example,
+    ]
+
+    static let example = FormView(
+        heading: "Edit", action: .editTopic("payments.orders"), csrf: "CSRF", groups: [Group(fields: [.example])],
+        submit: "Save")
+}
+
+extension ReportView {
+    static let examples = [
+        ReportView(
+            heading: "Costs of payments", intro: "A team pays for what it uses.",
+            buttons: [PageLink("Set a budget", .budget(of: "payments"))],
+            links: [PageLink("Prices", .prices, isCurrent: true)], warnings: ["The budget is exceeded."],
+            facts: [Fact(fact: "Budget", figure: "5.00 USD", meaning: "exceeded by 1.00 USD", isWarning: true)],
+            panels: [
+                Panel(
+                    "Traffic by day", Day(number: 0)...Day(number: 1),
+                    [.init("Written", [10, 30]), .init("Read", [0, 20])], words: Words.size),
+                Panel(
+                    title: "Who writes, who reads",
+                    picture: LineagePicture(
+                        producers: [.init("payments.billing", ["40 B"])], topic: .init("payments.orders"),
+                        consumers: [.init("reports.daily")])),
+                .example,
+            ], hasColumns: true),
+        ReportView(heading: "Costs", intro: "You are in no team yet."),
+    ]
+}
+
+// Parts that the examples of several pages share.
+
+extension Panel {
+    static let example = Panel(
+        title: "What changed most", text: "The cost of topics.",
+        table: TableView(
+            ["Topic", "Change"],
+            rows: [
+                [
+                    .init("payments.orders", note: "production", href: .topic("payments.orders")),
+                    .init("+4.00 USD", isWarning: true),
+                ]
+            ]), link: PageLink("All costs", .costs))
+}
+
+extension FormField {
+    static let example = FormField(
+        name: "label", label: "What is it for?", help: "For example ci.")
+}
+
+extension ActionView {
+    static let example = ActionView(
+        csrf: "CSRF", does: "Delete the topic", consequence: "These would break:", button: "Delete it",
+        href: .deleteTopic("payments.orders"), isDanger: true, affected: ["reports.daily"], fields: [.example])
+}
+
+extension PostButton {
+    static let example = PostButton(
+        csrf: "CSRF", label: "Keep it", href: .keep("payments.orders"), subject: "payments.orders", step: "asked")
+}
+
+extension TimeText {
+    static let example = TimeText(
+        Timestamp(1_830_211_200_000), now: Timestamp(1_830_222_000_000))
+}
