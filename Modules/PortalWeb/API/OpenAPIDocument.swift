@@ -1,0 +1,151 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import OrderedCollections
+internal import PortalAPI
+internal import SchemaRegistry
+internal import Text
+
+/// The OpenAPI 3.1 document, generated from the table of routes.
+struct OpenAPIDocument: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil)]
+
+    private let document: JSONValue
+
+    init(_ routes: [Route]) {
+        var paths: OrderedDictionary<String, [(String, JSONValue)]> = [:]
+        for route in routes {
+            paths["/\(route.path)", default: []].append((route.method.rawValue.lowercased(), route.operation))
+        }
+        let requests = routes.compactMap(\.body).map { ($0.schemaName, JSONValue.request($0).showing($0)) }
+        let answers = (routes.flatMap(\.replies).compactMap(\.body) + [ProblemDetails.self])
+            .map { ($0.schemaName, JSONValue.answer($0).showing($0)) }
+        let schemas = OrderedDictionary(requests + answers) { first, _ in first }
+        document = [
+            "openapi": "3.1.0",
+            "info": [
+                "title": "Myelin portal", "version": "1",
+                "description": "Through which teams help themselves to topics, applications and access.",
+            ],
+            "servers": [["url": "/api/v1"]],
+            "security": [["token": []]],
+            "paths": JSONValue(paths.map { ($0.key, JSONValue($0.value)) }),
+            "components": [
+                "schemas": JSONValue(schemas.map { ($0.key, $0.value) }),
+                "responses": [
+                    "Problem": [
+                        "description": "Why it was not done",
+                        "content": ["application/problem+json": ["schema": .reference(ProblemDetails.self)]],
+                    ]
+                ],
+                "securitySchemes": ["token": ["type": "http", "scheme": "bearer"]],
+            ],
+        ]
+    }
+
+    func response() -> Response {
+        Response(
+            status: .ok, headers: [.contentType: "application/json"],
+            body: ResponseBody(byteBuffer: ByteBuffer(string: document.text)))
+    }
+}
+
+extension JSONValue {
+    /// The schema with the example from which it was derived.
+    fileprivate func showing<Body: APIBody>(_ body: Body.Type) -> JSONValue {
+        guard let json = try? body.example.json(), let example = try? JSONValue(parsing: Array(json)) else {
+            return self
+        }
+        return adding(["examples": [example]])
+    }
+
+    fileprivate static func reference(_ body: any APIBody.Type) -> JSONValue {
+        ["$ref": .string("#/components/schemas/\(body.schemaName)")]
+    }
+}
+
+extension Route {
+    fileprivate var operation: JSONValue {
+        var operation: [(String, JSONValue)] = [
+            ("operationId", .string(name)), ("summary", .string(summary)), ("x-myelin-role", .string(access.rawValue)),
+        ]
+        if access == .anybody { operation.append(("security", [])) }
+        if !parameters.isEmpty { operation.append(("parameters", .array(parameters))) }
+        if let body {
+            let content: JSONValue = ["application/json": ["schema": .reference(body)]]
+            operation.append(("requestBody", ["required": .boolean(!body.isOptional), "content": content]))
+        }
+        let problems = problems.map { ("\($0.code)", ["$ref": "#/components/responses/Problem"] as JSONValue) }
+        let answers = OrderedDictionary(grouping: replies, by: \.status).map { ("\($0.code)", ReplyKind.document($1)) }
+        operation.append(("responses", JSONValue(answers + problems)))
+        return JSONValue(operation)
+    }
+
+    /// `getTopicsByTopic`: unique, as the path is.
+    private var name: String {
+        method.rawValue.lowercased()
+            + path.split { "/.-".contains($0) }.map { step in
+                step.hasPrefix("{") ? "By\(step.dropFirst().dropLast().capitalized)" : "\(step)".capitalized
+            }.joined()
+    }
+
+    private var parameters: [JSONValue] {
+        let steps = path.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0.dropFirst().dropLast()) }
+        var parameters: [JSONValue] = steps.map { step in
+            let rule: JSONValue = step == "part" ? ["enum": .array(RecordPart.words)] : ["minLength": 1]
+            return ["name": .string(step), "in": "path", "required": true, "schema": rule.adding(["type": "string"])]
+        }
+        parameters += query.map {
+            ["name": .string($0.name), "in": "query", "description": .string($0.meaning), "schema": $0.schema]
+        }
+        if heedsKey {
+            parameters.append([
+                "name": "Idempotency-Key", "in": "header",
+                "schema": ["type": "string", "minLength": 1, "maxLength": 255],
+                "description": "Chosen anew for each request: sent again with the same key, it is done once",
+            ])
+        }
+        if isVersioned {
+            parameters.append([
+                "name": "If-Match", "in": "header", "schema": ["type": "string"],
+                "description": "The ETag that was read: the edit is refused if somebody else was quicker",
+            ])
+        }
+        return parameters
+    }
+
+    private var heedsKey: Bool { access != .anybody && [.post, .patch].contains(method) }
+
+    /// The error statuses that the route can return.
+    private var problems: [HTTPTypes.HTTPResponse.Status] {
+        var problems: [HTTPTypes.HTTPResponse.Status] = []
+        if body != nil { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }
+        if access != .anybody || body != nil { problems += [.unauthorized, .forbidden] }
+        if path.contains("{") || !query.isEmpty { problems.append(.notFound) }
+        if method != .get { problems.append(.conflict) }
+        if isVersioned { problems.append(.preconditionFailed) }
+        if method != .get || !query.isEmpty || path.contains("{month}") { problems.append(.unprocessableContent) }
+        return problems + [.tooManyRequests, .serviceUnavailable]
+    }
+}
+
+extension ReplyKind {
+    /// - Parameter kinds: Those of one status, which differ in their media types.
+    fileprivate static func document(_ kinds: [ReplyKind]) -> JSONValue {
+        let description = JSONValue.string(kinds[0].status.reasonPhrase)
+        if kinds[0].status == .noContent { return ["description": description] }
+        return ["description": description, "content": JSONValue(kinds.map { ($0.mediaType, ["schema": $0.schema]) })]
+    }
+
+    private var schema: JSONValue {
+        body.map(JSONValue.reference) ?? ["type": mediaType == "application/json" ? "object" : "string"]
+    }
+}
+
+extension APIBody {
+    /// Whether a request may leave the whole body out.
+    fileprivate static var isOptional: Bool { JSONValue.request(Self.self)["required"] == [] }
+}
