@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 public import Primitives
+internal import Text
 
 /// A day in UTC.
 public struct Day: Hashable, Strideable, Sendable {
@@ -17,12 +18,7 @@ public struct Day: Hashable, Strideable, Sendable {
     /// The start of the next day.
     public var end: Timestamp { advanced(by: 1).start }
 
-    public var month: Month {
-        // No month has more than 31 days, so the estimate is never too late.
-        var month = Month(number: number / 366 * 12 + number % 366 / 31)
-        while month.days.upperBound < self { month = month.advanced(by: 1) }
-        return month
-    }
+    public var month: Month { Month(number: CivilDate(dayNumber: number).monthNumber) }
 
     public func advanced(by count: Int) -> Day { Day(number: number + count) }
     public func distance(to other: Day) -> Int { other.number - number }
@@ -37,11 +33,7 @@ public struct Month: Hashable, Strideable, Sendable {
 
     public var days: ClosedRange<Day> { firstDay...advanced(by: 1).firstDay.advanced(by: -1) }
 
-    private var firstDay: Day {
-        // Counting years from March puts the leap day at the end of the year.
-        let (year, month) = (1970 * 12 + number - 2).quotientAndRemainder(dividingBy: 12)
-        return Day(number: year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 - 719_468)
-    }
+    private var firstDay: Day { Day(number: CivilDate(monthNumber: number).dayNumber) }
 
     public func advanced(by count: Int) -> Month { Month(number: number + count) }
     public func distance(to other: Month) -> Int { other.number - number }
@@ -52,12 +44,12 @@ extension Month: LosslessStringConvertible {
     public init?(_ text: String) {
         let parts = text.split(separator: "-", omittingEmptySubsequences: false)
         guard parts.count == 2, let year = Int(parts[0]), let month = Int(parts[1]), (1970...9999).contains(year),
-            (1...12).contains(month)
+            let first = CivilDate(year: year, month: month, day: 1)
         else { return nil }
-        number = (year - 1970) * 12 + month - 1
+        number = first.monthNumber
     }
 
-    public var description: String { "\(1970 + number / 12)-\(twoDigits(number % 12 + 1))" }
+    public var description: String { CivilDate(monthNumber: number).monthText }
 }
 
 extension Day: LosslessStringConvertible {
@@ -69,10 +61,8 @@ extension Day: LosslessStringConvertible {
         self = month.days.lowerBound.advanced(by: day - 1)
     }
 
-    public var description: String { "\(month)-\(twoDigits(month.days.lowerBound.distance(to: self) + 1))" }
+    public var description: String { CivilDate(dayNumber: number).description }
 }
-
-private func twoDigits(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
 /// A value that JSON holds as its text, such as `"2026-12"`.
 public protocol TextCodable: LosslessStringConvertible, Codable {}

@@ -3,6 +3,7 @@
 import Foundation
 package import Primitives
 package import RecordBatch
+import Text
 
 /// A record and where it was found.
 package struct FoundRecord: Sendable {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Timestamps and durations, both counted in nanoseconds and within the ranges of their Protobuf messages.
 enum CELTime {
     static let second: Int128 = 1_000_000_000
@@ -86,22 +88,20 @@ enum CELTime {
         guard case .timestamp(let time) = value, zone.count <= 1, case .string(let name) = zone.first ?? .string("UTC")
         else { return nil }
         let (seconds, nanoseconds) = split(time)
-        // Counted from the year 1, which began on a Monday.
-        let local = Int(seconds - ProtoTime.timestamps.lowerBound) + (try offset(ofZone: name))
-        guard local >= 0 else { throw .overflow }
-        let day = local / 86_400
-        let date = ProtoTime.date(ofDay: day)
+        let local = seconds + Int64(try offset(ofZone: name))
+        guard local >= ProtoTime.timestamps.lowerBound else { throw .overflow }
+        let civil = CivilTime(secondsSince1970: local)
         let part =
             switch function {
-            case .getFullYear: date.year
-            case .getMonth: date.month - 1
-            case .getDate: date.day
-            case .getDayOfMonth: date.day - 1
-            case .getDayOfWeek: (day + 1) % 7
-            case .getDayOfYear: day - ProtoTime.day(date.year, 1, 1)
-            case .getHours: local / 3600 % 24
-            case .getMinutes: local / 60 % 60
-            case .getSeconds: local % 60
+            case .getFullYear: civil.date.year
+            case .getMonth: civil.date.month - 1
+            case .getDate: civil.date.day
+            case .getDayOfMonth: civil.date.day - 1
+            case .getDayOfWeek: civil.date.daysSinceSunday
+            case .getDayOfYear: civil.date.daysSinceNewYear
+            case .getHours: civil.hour
+            case .getMinutes: civil.minute
+            case .getSeconds: civil.second
             default: Int(nanoseconds / 1_000_000)
             }
         return Int64(part)

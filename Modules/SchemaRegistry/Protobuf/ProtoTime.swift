@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// Times as text (RFC 3339) and as seconds since 1970.
 enum ProtoTime {
     /// The years 1 to 9999.
@@ -9,12 +11,7 @@ enum ProtoTime {
 
     static func timestamp(seconds: Int64, nanoseconds: Int64) -> String? {
         guard timestamps.contains(seconds), (0..<1_000_000_000).contains(nanoseconds) else { return nil }
-        let day = Int((seconds - timestamps.lowerBound) / 86_400)
-        let second = Int((seconds - timestamps.lowerBound) % 86_400)
-        let date = date(ofDay: day)
-        let time = [second / 3600, second / 60 % 60, second % 60].map { padded($0, to: 2) }.joined(separator: ":")
-        return "\(padded(date.year, to: 4))-\(padded(date.month, to: 2))-\(padded(date.day, to: 2))"
-            + "T\(time)\(fraction(nanoseconds))Z"
+        return "\(CivilTime(secondsSince1970: seconds))\(fraction(nanoseconds))Z"
     }
 
     static func duration(seconds: Int64, nanoseconds: Int64) -> String? {
@@ -31,8 +28,9 @@ enum ProtoTime {
         func number(_ range: Range<Int>) -> Int? { digits(bytes, range) }
         guard bytes.count >= 20, let year = number(0..<4), let month = number(5..<7), let day = number(8..<10),
             let hour = number(11..<13), let minute = number(14..<16), let second = number(17..<19),
-            [4, 7, 10, 13, 16].map({ bytes[$0] }) == Array("--T::".utf8), year > 0, (1...12).contains(month),
-            (1...dayCount(ofMonth: month, year)).contains(day), hour < 24, minute < 60, second < 60
+            [4, 7, 10, 13, 16].map({ bytes[$0] }) == Array("--T::".utf8), year > 0,
+            let date = CivilDate(year: year, month: month, day: day),
+            let time = CivilTime(date, hour: hour, minute: minute, second: second)
         else { return nil }
         var rest = bytes[19...]
         var nanoseconds: Int64 = 0
@@ -43,9 +41,7 @@ enum ProtoTime {
             rest = rest[fraction.endIndex...]
         }
         guard let offset = offset(Array(rest)) else { return nil }
-        let seconds =
-            timestamps.lowerBound + Int64(Self.day(year, month, day)) * 86_400
-            + Int64(hour * 3600 + minute * 60 + second - offset)
+        let seconds = time.secondsSince1970 - Int64(offset)
         return timestamps.contains(seconds) ? (seconds, nanoseconds) : nil
     }
 
@@ -97,39 +93,8 @@ enum ProtoTime {
     /// Nothing, or 3, 6 or 9 digits behind a point.
     private static func fraction(_ nanoseconds: Int64) -> String {
         if nanoseconds == 0 { return "" }
-        if nanoseconds % 1_000_000 == 0 { return ".\(padded(Int(nanoseconds / 1_000_000), to: 3))" }
-        if nanoseconds % 1000 == 0 { return ".\(padded(Int(nanoseconds / 1000), to: 6))" }
-        return ".\(padded(Int(nanoseconds), to: 9))"
-    }
-
-    private static func padded(_ number: Int, to digitCount: Int) -> String {
-        let digits = String(number)
-        return String(repeating: "0", count: max(0, digitCount - digits.count)) + digits
-    }
-
-    private static func isLeap(_ year: Int) -> Bool { year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) }
-
-    private static func dayCount(ofMonth month: Int, _ year: Int) -> Int {
-        [31, isLeap(year) ? 29 : 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31][month - 1]
-    }
-
-    /// Days from the first of January of the year 1.
-    static func day(_ year: Int, _ month: Int, _ day: Int) -> Int {
-        let before = year - 1
-        return before * 365 + before / 4 - before / 100 + before / 400
-            + (1..<month).reduce(0) { $0 + dayCount(ofMonth: $1, year) } + day - 1
-    }
-
-    static func date(ofDay day: Int) -> (year: Int, month: Int, day: Int) {
-        // 400 years have 146,097 days; the guess is at most one year too late.
-        var year = day * 400 / 146_097 + 1
-        if Self.day(year, 1, 1) > day { year -= 1 } else if Self.day(year + 1, 1, 1) <= day { year += 1 }
-        var rest = day - Self.day(year, 1, 1)
-        var month = 1
-        while rest >= dayCount(ofMonth: month, year) {
-            rest -= dayCount(ofMonth: month, year)
-            month += 1
-        }
-        return (year, month, rest + 1)
+        if nanoseconds % 1_000_000 == 0 { return "." + (nanoseconds / 1_000_000).zeroPadded(to: 3) }
+        if nanoseconds % 1000 == 0 { return "." + (nanoseconds / 1000).zeroPadded(to: 6) }
+        return "." + nanoseconds.zeroPadded(to: 9)
     }
 }

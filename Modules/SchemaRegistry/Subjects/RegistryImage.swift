@@ -82,9 +82,6 @@ public struct RegistryImage: Sendable {
     /// In no order; those whose versions are all soft-deleted too.
     public var subjects: some Collection<SubjectName> { versionsBySubject.keys }
 
-    /// How many ids are in use, over all contexts.
-    public var schemaCount: Int { versionsByID.count }
-
     /// Sorted; the default context is first.
     public var contexts: [ContextName] { [.default] + namedContexts.sorted() }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Logging
+internal import Primitives
+internal import Text
 
 /// One log line before formatting.
 struct LogLine {
@@ -42,26 +44,7 @@ struct LogLine {
     }
 
     /// RFC 3339, UTC, milliseconds.
-    private var timeText: String {
-        let milliseconds = time / 1_000_000
-        let (day, rest) = (milliseconds / 86_400_000, milliseconds % 86_400_000)
-        // H. Hinnant's civil-from-days algorithm. Its years start in March, so that the leap day comes last.
-        let shifted = day + 719_468
-        let (era, dayOfEra) = (shifted / 146_097, shifted % 146_097)
-        let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let shiftedMonth = (5 * dayOfYear + 2) / 153
-        let month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
-        let year = era * 400 + yearOfEra + (month <= 2 ? 1 : 0)
-        let date = "\(padded(year, 4))-\(padded(month, 2))-\(padded(dayOfYear - (153 * shiftedMonth + 2) / 5 + 1, 2))"
-        let clock = "\(padded(rest / 3_600_000, 2)):\(padded(rest / 60_000 % 60, 2)):\(padded(rest / 1_000 % 60, 2))"
-        return "\(date)T\(clock).\(padded(rest % 1_000, 3))Z"
-    }
-
-    private func padded(_ number: Int64, _ width: Int) -> String {
-        let digits = String(number)
-        return String(repeating: "0", count: max(0, width - digits.count)) + digits
-    }
+    private var timeText: String { TimeText.format(Timestamp(time / 1_000_000)) }
 
     private func escaped(_ text: String, forJSON: Bool) -> String {
         var escaped = ""
@@ -74,8 +57,7 @@ struct LogLine {
             case 0x22 where forJSON: escaped += "\\\""
             // C0, DEL, C1, and the separators and marks that some terminals and viewers act on.
             case 0..<0x20, 0x7F..<0xA0, 0x2028...0x202E, 0x2066...0x2069:
-                let digits = String(scalar.value, radix: 16)
-                escaped += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+                escaped += "\\u" + scalar.value.zeroPadded(to: 4, radix: 16)
             default: escaped.unicodeScalars.append(scalar)
             }
         }

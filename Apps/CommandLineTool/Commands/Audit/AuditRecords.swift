@@ -7,6 +7,7 @@ import Foundation
 import MyelinClient
 import Primitives
 import RecordBatch
+import Text
 import WireProtocol
 import Yams
 

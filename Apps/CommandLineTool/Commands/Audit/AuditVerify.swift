@@ -4,6 +4,7 @@ import ArgumentParser
 import ClusterSecurity
 import Foundation
 import Primitives
+import Text
 
 struct AuditVerify: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@
 import Foundation
 import Primitives
 import Settings
+import Text
 
 /// The desired state that the files declare. Anything that they do not name stays as it is.
 struct DeclaredState {

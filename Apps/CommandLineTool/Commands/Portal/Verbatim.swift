@@ -2,6 +2,7 @@
 
 import Foundation
 import Primitives
+import Text
 
 /// An answer of the portal that `--output json` passes on whole, and the part of it that the tool reads.
 @dynamicMemberLookup

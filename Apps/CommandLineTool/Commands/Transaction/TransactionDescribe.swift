@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct TransactionDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(

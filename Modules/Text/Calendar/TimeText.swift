@@ -2,7 +2,7 @@
 
 package import Primitives
 
-/// Points in time as ISO 8601 writes them, in the proleptic Gregorian calendar.
+/// Points in time as ISO 8601 writes them.
 package enum TimeText {
     /// Reads `2026-03-01`, `2026-03-01T12:30`, `2026-03-01T12:30:05.250` with `Z`, `+02:00`, `+0200` or nothing behind,
     /// which means UTC; a space may stand for the `T`.
@@ -11,9 +11,9 @@ package enum TimeText {
     package static func parse(_ text: String) -> Timestamp? {
         var scanner = Scanner(text)
         guard let year = scanner.digits(4), scanner.skip("-"), let month = scanner.digits(2), scanner.skip("-"),
-            let day = scanner.digits(2), (1...12).contains(month), (1...daysInMonth(month, of: year)).contains(day)
+            let day = scanner.digits(2), let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
         else { return nil }
-        let midnight = daysSinceEpoch(year, month, day) * 86_400_000
+        let midnight = Int64(date.dayNumber) * 86_400_000
         if scanner.isAtEnd { return Timestamp(midnight) }
         guard scanner.skip("T") || scanner.skip("t") || scanner.skip(" "), let clock = clock(&scanner),
             let zone = zone(&scanner), scanner.isAtEnd
@@ -23,14 +23,10 @@ package enum TimeText {
 
     /// `2026-03-01T12:30:05.250Z`; `-` for no time.
     package static func format(_ timestamp: Timestamp) -> String {
-        // Nine digits of days keep the year within what the calendar's arithmetic can do.
+        // A time that lies 100 million days from 1970 is a marker, such as the largest integer.
         guard timestamp != .none, timestamp.rawValue.magnitude < 86_400_000 * 100_000_000 else { return "-" }
-        let day = floorDivide(timestamp.rawValue, 86_400_000)
-        let clock = timestamp.rawValue - day * 86_400_000
-        let (year, month, monthDay) = civil(day)
-        let time = [clock / 3_600_000, clock / 60_000 % 60, clock / 1000 % 60].map { pad($0, 2) }
-        return "\(pad(year, 4))-\(pad(month, 2))-\(pad(monthDay, 2))T\(time.joined(separator: ":"))."
-            + "\(pad(clock % 1000, 3))Z"
+        let (seconds, milliseconds) = timestamp.rawValue.floorDivided(by: 1000)
+        return "\(CivilTime(secondsSince1970: seconds)).\(milliseconds.zeroPadded(to: 3))Z"
     }
 
     private static func clock(_ scanner: inout Scanner) -> Int64? {
@@ -53,43 +49,6 @@ package enum TimeText {
         _ = scanner.skip(":")
         guard let minute = scanner.isAtEnd ? 0 : scanner.digits(2), minute < 60 else { return nil }
         return sign * (hour * 60 + minute) * 60_000
-    }
-
-    // Howard Hinnant's algorithms for civil dates, with years that begin in March.
-    private static func daysSinceEpoch(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-        let shifted = month <= 2 ? year - 1 : year
-        let era = floorDivide(shifted, 400)
-        let yearOfEra = shifted - era * 400
-        let dayOfYear = (153 * (month + (month > 2 ? -3 : 9)) + 2) / 5 + day - 1
-        return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
-    }
-
-    private static func civil(_ day: Int64) -> (year: Int64, month: Int64, day: Int64) {
-        let shifted = day + 719_468
-        let era = floorDivide(shifted, 146_097)
-        let dayOfEra = shifted - era * 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let marchMonth = (5 * dayOfYear + 2) / 153
-        let month = marchMonth + (marchMonth < 10 ? 3 : -9)
-        return (yearOfEra + era * 400 + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * marchMonth + 2) / 5 + 1)
-    }
-
-    private static func daysInMonth(_ month: Int64, of year: Int64) -> Int64 {
-        switch month {
-        case 2: year % 4 == 0 && (year % 100 != 0 || year % 400 == 0) ? 29 : 28
-        case 4, 6, 9, 11: 30
-        default: 31
-        }
-    }
-
-    private static func floorDivide(_ value: Int64, _ divisor: Int64) -> Int64 {
-        value >= 0 ? value / divisor : -((-value + divisor - 1) / divisor)
-    }
-
-    private static func pad(_ value: Int64, _ count: Int) -> String {
-        let text = String(value)
-        return String(repeating: "0", count: max(count - text.count, 0)) + text
     }
 
     /// Scans a string from left to right.
