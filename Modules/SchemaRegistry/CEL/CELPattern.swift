@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Text
+
 /// The regular expression of a call of `matches`.
 struct CELPattern: Sendable {
     private let anywhere: TextPattern
@@ -13,7 +15,7 @@ struct CELPattern: Sendable {
             whole.stepCount > 0
         else {
             // The compiler may have worked up to its limit before it gave up.
-            try budget.spend(TextPatternCompiler.costMax / 4)
+            try budget.spend(TextPattern.costMax / 4)
             throw .undecided
         }
         try budget.spend(anywhere.stepCount + whole.stepCount)

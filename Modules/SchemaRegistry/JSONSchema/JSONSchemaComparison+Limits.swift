@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Primitives
+internal import Text
 
 /// What a schema says of the properties or elements that it does not list.
 enum ContentModel {

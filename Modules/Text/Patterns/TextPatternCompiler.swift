@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A regular expression as a tree.
-indirect enum PatternTree {
+package indirect enum PatternTree {
     case character(CharacterClass)
     case sequence([PatternTree])
     case choice([PatternTree])
@@ -14,9 +14,6 @@ indirect enum PatternTree {
 
 /// Turns an expression's tree into the steps of a matcher.
 struct TextPatternCompiler {
-    /// The limit for a pattern's steps and visited tree nodes. `(a{99}){99}` has many of both.
-    static let costMax = 20_000
-
     private(set) var programs: [TextPattern.Program] = []
     private var steps: [TextPattern.Step] = []
     private var cost = 0
@@ -33,7 +30,7 @@ struct TextPatternCompiler {
 
     private mutating func add(_ tree: PatternTree, _ isBackwards: Bool) throws(PatternFault) {
         cost += 1
-        guard cost <= Self.costMax else { throw .unsupported }
+        guard cost <= TextPattern.costMax else { throw .unsupported }
         switch tree {
         case .character(let characters): steps.append(.character(characters))
         case .sequence(let parts):

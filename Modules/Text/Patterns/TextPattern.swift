@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Text
-
-/// A regular expression of a JSON Schema (ECMA 262), matched in time linear in the text.
+/// A regular expression (ECMA 262), matched in time linear in the text.
 ///
 /// All paths through the expression advance together, one character at a time, so `(a+)+$` is as fast as `a`.
 /// Backreferences and language-specific syntax cannot be matched this way, so such a pattern accepts every text.
-struct TextPattern: Sendable {
-    let text: String
+package struct TextPattern: Sendable {
+    /// The limit for a pattern's steps and visited tree nodes. `(a{99}){99}` has many of both.
+    package static let costMax = 20_000
+
+    package let text: String
     /// The last program is the whole expression. The others are its lookaheads and lookbehinds, inner ones first.
     private var programs: [Program] = []
 
@@ -31,18 +32,18 @@ struct TextPattern: Sendable {
     }
 
     /// The classes on which the dialects of regular expressions disagree.
-    struct Dialect: Sendable {
+    package struct Dialect: Sendable {
         /// The characters that `\s` matches.
         let space: CharacterClass
         /// The characters that `.` does not match.
         let lineEnd: CharacterClass
 
-        static let ecma = Dialect(space: .space, lineEnd: .lineEnd)
-        static let re2 = Dialect(
+        package static let ecma = Dialect(space: .space, lineEnd: .lineEnd)
+        package static let re2 = Dialect(
             space: CharacterClass(ranges: ["\t"..."\r", " "..." "]), lineEnd: CharacterClass(ranges: ["\n"..."\n"]))
     }
 
-    init(_ text: String, dialect: Dialect = .ecma) throws(ParseError) {
+    package init(_ text: String, dialect: Dialect = .ecma) throws(ParseError) {
         self.text = text
         do throws(PatternFault) {
             var parser = TextPatternParser(text, dialect: dialect)
@@ -55,12 +56,19 @@ struct TextPattern: Sendable {
         }
     }
 
+    /// A pattern in another syntax, which the caller has parsed into `tree`. Nil if it takes too many steps.
+    package init?(_ text: String, meaning tree: PatternTree) {
+        var compiler = TextPatternCompiler()
+        do { try compiler.compile(tree, isBackwards: false) } catch { return nil }
+        (self.text, programs) = (text, compiler.programs)
+    }
+
     /// The size of the compiled pattern; 0 for one that cannot be matched.
-    var stepCount: Int { programs.reduce(0) { $0 + $1.steps.count } }
+    package var stepCount: Int { programs.reduce(0) { $0 + $1.steps.count } }
 
     /// Whether the expression matches somewhere in `text`.
     /// - Parameter steps: How many steps the matcher may still take; not above zero when it gave up.
-    func matches(_ text: String, steps: inout Int) -> Bool {
+    package func matches(_ text: String, steps: inout Int) -> Bool {
         guard let whole = programs.last, steps > 0 else { return programs.isEmpty }
         // What a match costs before its first step.
         steps -= 20
@@ -126,12 +134,19 @@ extension TextPattern.Program {
 }
 
 /// Characters that one place of a pattern takes.
-struct CharacterClass: Sendable {
-    var ranges: [ClosedRange<Unicode.Scalar>] = []
-    var categories: Set<Unicode.GeneralCategory> = []
-    var isNegated = false
+package struct CharacterClass: Sendable {
+    var ranges: [ClosedRange<Unicode.Scalar>]
+    var categories: Set<Unicode.GeneralCategory>
+    var isNegated: Bool
 
-    func contains(_ character: Unicode.Scalar) -> Bool {
+    package init(
+        ranges: [ClosedRange<Unicode.Scalar>] = [], categories: Set<Unicode.GeneralCategory> = [],
+        isNegated: Bool = false
+    ) {
+        (self.ranges, self.categories, self.isNegated) = (ranges, categories, isNegated)
+    }
+
+    package func contains(_ character: Unicode.Scalar) -> Bool {
         let isMember =
             ranges.contains { $0.contains(character) }
             || !categories.isEmpty && categories.contains(character.properties.generalCategory)
@@ -153,8 +168,8 @@ struct CharacterClass: Sendable {
         return gaps
     }
 
-    static let digit = CharacterClass(ranges: ["0"..."9"])
-    static let word = CharacterClass(ranges: ["0"..."9", "A"..."Z", "_"..."_", "a"..."z"])
+    package static let digit = CharacterClass(ranges: ["0"..."9"])
+    package static let word = CharacterClass(ranges: ["0"..."9", "A"..."Z", "_"..."_", "a"..."z"])
     static let space = CharacterClass(ranges: [
         "\t"..."\r", " "..." ", "\u{a0}"..."\u{a0}", "\u{1680}"..."\u{1680}", "\u{2000}"..."\u{200a}",
         "\u{2028}"..."\u{2029}", "\u{202f}"..."\u{202f}", "\u{205f}"..."\u{205f}", "\u{3000}"..."\u{3000}",
