@@ -19,6 +19,29 @@ struct JSONTests {
     }
 
     @Test(
+        "a layout only adds white space",
+        arguments: [
+            (JSONStyle.Layout.compact, #"{"a":[1,{}],"b":[]}"#), (.spaced, #"{"a": [1, {}], "b": []}"#),
+            (.indented, "{\n  \"a\": [\n    1,\n    {}\n  ],\n  \"b\": []\n}"),
+        ])
+    func layouts(layout: JSONStyle.Layout, text: String) throws {
+        #expect(try JSONValue(parsing: text).text(in: JSONStyle(layout)) == text)
+    }
+
+    @Test(
+        "the registry and the tool spell numbers and control characters differently",
+        arguments: [
+            ("[-0,1.50,1E3,1e999]", "[0,1.5,1000.0,null]"), ("9223372036854775807", "9223372036854775807"),
+            ("9223372036854775808", "9.223372036854776e+18"), (#""\b\f\u001B""#, #""\u0008\u000c\u001b""#),
+            ("\"\u{7f}\u{9b}\u{202e}é\"", #""\u007f\u009b\u202eé""#),
+        ])
+    func spellings(registry: String, tool: String) throws {
+        let value = try JSONValue(parsing: registry)
+        #expect(value.text(in: JSONStyle(.compact, .registry)) == registry)
+        #expect(value.text(in: JSONStyle(.compact, .tool)) == tool)
+    }
+
+    @Test(
         "what is no document is refused with its place",
         arguments: [
             ("", "line 1, column 1"), ("[1,\n 2,]", "line 2, column 4"), ("nul", "line 1, column 1"),

@@ -49,10 +49,17 @@ public enum JSONValue: Sendable {
     }
 
     /// The document without white space between its parts.
-    public var text: String {
-        var bytes: [UInt8] = []
-        JSONText.write(self, to: &bytes)
-        return String(decoding: bytes, as: UTF8.self)
+    public var text: String { text(in: JSONStyle(.compact)) }
+
+    /// The document with a line for each member and element, indented by two spaces a level.
+    public var indentedText: String { text(in: JSONStyle(.indented)) }
+
+    package func text(in style: JSONStyle) -> String { String(decoding: bytes(in: style), as: UTF8.self) }
+
+    package func bytes(in style: JSONStyle) -> [UInt8] {
+        var writer = JSONWriter(style)
+        writer.write(self)
+        return writer.bytes
     }
 
     /// The text, shortened to fit in an error message.
