@@ -3,13 +3,14 @@
 import CommandLineTool
 import Foundation
 import Testing
+import Text
 
 @Suite("documents for programs")
 struct DocumentTests {
-    private let document: Document = [
-        "name": "orders \"x\"\n\u{1}", "count": .integer(9_007_199_254_740_993), "ratio": .number(0.5),
-        "isInternal": false, "nothing": .null, "empty": .list([]),
-        "list": .list([.integer(1), ["b": "2", "a": .list([.null])]]),
+    private let document: JSONValue = [
+        "name": "orders \"x\"\n\u{1}", "count": .integer(9_007_199_254_740_993), "ratio": .double(0.5),
+        "isInternal": false, "nothing": .null, "empty": .array([]),
+        "list": .array([.integer(1), ["b": "2", "a": .array([.null])]]),
     ]
 
     @Test("JSON keeps the order of fields, every digit, and escapes what it must")
@@ -30,15 +31,15 @@ struct DocumentTests {
 
     @Test("no text in JSON steers the terminal that it is shown on")
     func controls() {
-        #expect(Document.text("\u{1b}[2J\u{9b}2J\u{202e}é").jsonLine == #""\u001b[2J\u009b2J\u202eé""#)
+        #expect(JSONValue.string("\u{1b}[2J\u{9b}2J\u{202e}é").jsonLine == #""\u001b[2J\u009b2J\u202eé""#)
     }
 
     @Test("numbers that JSON has no word for become null", arguments: [Double.nan, .infinity, -.infinity])
-    func notFinite(value: Double) { #expect(Document.number(value).jsonLine == "null") }
+    func notFinite(value: Double) { #expect(JSONValue.double(value).jsonLine == "null") }
 
     @Test("YAML keeps the order of fields")
     func yaml() throws {
-        let text = try (["b": .integer(1), "a": .list([.null, true])] as Document).yaml()
+        let text = try (["b": .integer(1), "a": .array([.null, true])] as JSONValue).yaml()
         #expect(text == "b: 1\na:\n- null\n- true\n")
     }
 
@@ -46,6 +47,6 @@ struct DocumentTests {
         "text that YAML would take for something else stands in quotes",
         arguments: ["1", "true", "null", "", "1.5", "~"])
     func yamlQuotes(text: String) throws {
-        #expect(try (["value": .text(text)] as Document).yaml() == "value: \"\(text)\"\n")
+        #expect(try (["value": .string(text)] as JSONValue).yaml() == "value: \"\(text)\"\n")
     }
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import CommandLineTool
 import Primitives
 import Testing
+import ToolRecords
 
 @Suite("latency histograms")
 struct LatencyHistogramTests {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import CommandLineTool
 import Testing
+import ToolRecords
 
 @Suite("lines of text as people save it")
 struct TextLinesTests {

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct VersionCommand: ParsableCommand, ToolCommand {
@@ -40,12 +41,12 @@ private struct VersionReport: Report {
 
     private var brokers: [Admin.BrokerInfo] { (try? info.get().brokers) ?? [] }
 
-    var document: Document {
+    var document: JSONValue {
         let failure: RPCError? = if case .failure(let error) = info { error } else { nil }
         return [
-            "tool": .text(releaseVersion), "cluster": .text(address),
-            "brokers": .list(
-                brokers.map { ["nodeId": .integer($0.nodeID.rawValue), "version": .text($0.version)] }),
+            "tool": .string(releaseVersion), "cluster": .string(address),
+            "brokers": .array(
+                brokers.map { ["nodeId": .integer($0.nodeID.rawValue), "version": .string($0.version)] }),
             "error": .error(failure),
         ]
     }

@@ -2,30 +2,31 @@
 
 import AdminProtocol
 import Primitives
+import Text
 import WireProtocol
 
-extension Document {
+extension JSONValue {
     /// The error as a document; null if there is none.
-    static func error(_ error: RPCError?) -> Document {
+    static func error(_ error: RPCError?) -> JSONValue {
         guard let error else { return .null }
         return [
-            "code": .text("\(error.code)"), "message": .text(error.message), "remedy": .text(error.remedy),
-            "reason": .text(error.reason), "isRetryable": .bool(error.isRetryable),
+            "code": .string("\(error.code)"), "message": .string(error.message), "remedy": .string(error.remedy),
+            "reason": .string(error.reason), "isRetryable": .boolean(error.isRetryable),
         ]
     }
 
     /// Milliseconds since 1970, null where there is none.
-    static func time(_ timestamp: Timestamp) -> Document {
+    static func time(_ timestamp: Timestamp) -> JSONValue {
         timestamp == .none || timestamp == Timestamp(0) ? .null : .integer(timestamp.rawValue)
     }
 
     /// null for a topic that is not there.
-    static func topicID(_ id: TopicID) -> Document { id == .zero ? .null : .text("\(id)") }
+    static func topicID(_ id: TopicID) -> JSONValue { id == .zero ? .null : .string("\(id)") }
 
-    static func nodes(_ nodes: [NodeID]) -> Document { .list(nodes.map { .integer($0.rawValue) }) }
+    static func nodes(_ nodes: [NodeID]) -> JSONValue { .array(nodes.map { .integer($0.rawValue) }) }
 
-    static func settings(_ settings: [Admin.ConfigSetting]) -> Document {
-        .fields(settings.map { Field($0.name, .text($0.value)) })
+    static func settings(_ settings: [Admin.ConfigSetting]) -> JSONValue {
+        .object(settings.map { JSONMember($0.name, .string($0.value)) })
     }
 }
 

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import Primitives
+import ToolRecords
 import Transport
 import WireProtocol
 

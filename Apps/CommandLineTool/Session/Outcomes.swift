@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import Primitives
+import Text
 import WireProtocol
 
 /// What an item of an answer is about.
@@ -90,11 +91,11 @@ struct OutcomeReport<Outcome: AdminOutcome>: Report {
     /// Name of the list in the document.
     let listName: String
     let line: (Outcome) -> String
-    let fields: (Outcome) -> [Document.Field]
+    let fields: (Outcome) -> [JSONMember]
 
-    var document: Document {
-        let items = outcomes.map { Document.fields(fields($0) + [.init("error", .error($0.error))]) }
-        return .fields([.init(listName, .list(items))])
+    var document: JSONValue {
+        let items = outcomes.map { JSONValue.object(fields($0) + [.init("error", .error($0.error))]) }
+        return .object([.init(listName, .array(items))])
     }
 
     func lines(on terminal: Terminal) -> [String] { outcomes.succeeded.map { line($0).printable } }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import ToolRecords
 
 /// The text of a file, the same however it was saved: without a byte order mark, and with line feeds.
 struct TextFile {

@@ -72,12 +72,3 @@ package final class Progress: Sendable {
         return TextWidth.cut("\(label) \(bar) \(percent) % \(detail)", to: (terminal.width ?? 80) - 1)
     }
 }
-
-extension Duration {
-    /// Whole nanoseconds, clamped to 64 bits.
-    package var nanoseconds: Int64 {
-        let (seconds, attoseconds) = components
-        let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
-        return overflow ? (seconds < 0 ? .min : .max) : product + attoseconds / 1_000_000_000
-    }
-}

@@ -54,36 +54,3 @@ package enum TextWidth {
         return alignment == .left ? text + spaces : spaces + text
     }
 }
-
-extension String {
-    /// The string with control characters escaped as `\n`, `\t` or `\x1b`, so that untrusted text cannot control a
-    /// terminal.
-    package var printable: String {
-        guard unicodeScalars.contains(where: \.isControl) else { return self }
-        return unicodeScalars.reduce(into: "") { result, scalar in
-            switch scalar {
-            case "\n": result += "\\n"
-            case "\r": result += "\\r"
-            case "\t": result += "\\t"
-            case _ where scalar.isControl: result += "\\x" + hexadecimal(UInt64(scalar.value), digits: 2)
-            default: result.unicodeScalars.append(scalar)
-            }
-        }
-    }
-}
-
-extension Unicode.Scalar {
-    /// Whether this is a C0 or C1 control, DEL, or a bidirectional formatting character.
-    var isControl: Bool {
-        switch value {
-        case 0..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069: true
-        default: false
-        }
-    }
-}
-
-/// `value` in lower-case hexadecimal digits, with zeros in front up to `digits`.
-func hexadecimal(_ value: UInt64, digits: Int) -> String {
-    let text = String(value, radix: 16)
-    return String(repeating: "0", count: max(digits - text.utf8.count, 0)) + text
-}

@@ -3,6 +3,7 @@
 package import AdminProtocol
 package import Primitives
 import Text
+import ToolRecords
 import WireProtocol
 
 /// Where in a partition to begin: `earliest`, `latest`, `1200`, `-10`, `2026-03-01T12:00:00Z`, `@1772366400000`, `1h`.

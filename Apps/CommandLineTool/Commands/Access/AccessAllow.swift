@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Text
 
 struct AccessAllow: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -78,9 +79,9 @@ struct AccessChangeReport: Report {
     let verb: String
     let validateOnly: Bool
 
-    var document: Document {
-        .fields([
-            .init("rules", .list(entries.map { Admin.AccessRule($0).document })), .init(verb, .bool(!validateOnly)),
+    var document: JSONValue {
+        .object([
+            .init("rules", .array(entries.map { Admin.AccessRule($0).document })), .init(verb, .boolean(!validateOnly)),
         ])
     }
 

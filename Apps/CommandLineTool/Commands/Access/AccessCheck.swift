@@ -6,6 +6,7 @@ import ArgumentParser
 import ClusterSecurity
 import Primitives
 import Settings
+import Text
 
 struct AccessCheck: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -75,17 +76,18 @@ struct AccessCheckReport: Report {
 
     let checks: [Check]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "checks": .list(
+            "checks": .array(
                 checks.map { check in
                     [
-                        "principal": .text("\(check.question.principal)"),
-                        "operation": .text(check.question.operation.word),
-                        "resourceType": .text(check.question.pattern.kind.word),
-                        "resourceName": .text(check.question.pattern.name),
-                        "isAllowed": .bool(check.verdict.isAllowed), "reason": .text(check.verdict.reason.rawValue),
-                        "rules": .list(check.verdict.rules.map { Admin.AccessRule($0).document }),
+                        "principal": .string("\(check.question.principal)"),
+                        "operation": .string(check.question.operation.word),
+                        "resourceType": .string(check.question.pattern.kind.word),
+                        "resourceName": .string(check.question.pattern.name),
+                        "isAllowed": .boolean(check.verdict.isAllowed),
+                        "reason": .string(check.verdict.reason.rawValue),
+                        "rules": .array(check.verdict.rules.map { Admin.AccessRule($0).document }),
                     ]
                 })
         ]

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Text
 
 struct AccessList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -48,7 +49,7 @@ struct AccessListReport: Report {
     let rules: [Admin.AccessRule]
     let isEnforced: Bool
 
-    var document: Document { ["isEnforced": .bool(isEnforced), "rules": .list(rules.map(\.document))] }
+    var document: JSONValue { ["isEnforced": .boolean(isEnforced), "rules": .array(rules.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         let entries = rules.compactMap { AccessControlEntry($0) }

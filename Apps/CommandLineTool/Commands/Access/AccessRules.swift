@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import ClusterSecurity
+import Text
 import WireProtocol
 
 extension AccessControlEntry {
@@ -35,11 +36,12 @@ extension Admin.AccessRule {
         }
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "principal": .text(principal), "permission": .text(permission), "operation": .text(operation),
-            "resourceType": .text(resourceType), "resourceName": .text(resourceName), "patternType": .text(patternType),
-            "host": .text(host),
+            "principal": .string(principal), "permission": .string(permission), "operation": .string(operation),
+            "resourceType": .string(resourceType), "resourceName": .string(resourceName),
+            "patternType": .string(patternType),
+            "host": .string(host),
         ]
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct ApplicationCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -51,19 +52,19 @@ struct ClientSettingsOptions: ParsableArguments {
         _ key: PortalKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
     ) throws {
         let settings = key.clientConfig
-        var fields: [Document.Field] = [.init("name", .text(key.name)), .init("principal", .text(key.principal))]
+        var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
         guard let file else {
             guard format == .table else {
                 fields.append(.init("clientConfig", settings.document))
-                return try context.show(Sentence("", .fields(fields)), as: format)
+                return try context.show(Sentence("", .object(fields)), as: format)
             }
             context.console.note("\(deed) \(key.name); its password is shown this once".printable)
             return try context.console.write(Array(settings.text(as: form).utf8))
         }
         try settings.write(as: form, to: file)
-        fields.append(.init("file", .text(file)))
+        fields.append(.init("file", .string(file)))
         try context.show(
-            Sentence("\(deed) \(key.name); what its client needs is in \(file)", .fields(fields)), as: format)
+            Sentence("\(deed) \(key.name); what its client needs is in \(file)", .object(fields)), as: format)
     }
 }
 
@@ -112,7 +113,7 @@ extension PortalCall {
     static func create(_ application: ApplicationName, in environment: String?) -> PortalCall {
         PortalCall(
             .post, "tenants", application.tenant, "applications",
-            body: ["name": .text(application.name), "environment": .optional(environment)])
+            body: ["name": .string(application.name), "environment": .optional(environment)])
     }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct ApplicationList: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -31,13 +32,14 @@ struct ApplicationList: ParsableCommand, PortalCommand {
 private struct ApplicationListReport: Report {
     let applications: [PortalApplication]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "applications": .list(
+            "applications": .array(
                 applications.map {
                     [
-                        "name": .text($0.name), "tenant": .text($0.tenant), "environment": .text($0.environment),
-                        "state": .text($0.state), "createdBy": .text($0.createdBy), "keyedAt": .optional($0.keyedAt),
+                        "name": .string($0.name), "tenant": .string($0.tenant), "environment": .string($0.environment),
+                        "state": .string($0.state), "createdBy": .string($0.createdBy),
+                        "keyedAt": .optional($0.keyedAt),
                     ]
                 })
         ]

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Text
 
 /// The forms in which clients read their settings.
 package enum ClientForm: String, CaseIterable, ExpressibleByArgument, Sendable {
@@ -20,7 +21,7 @@ package struct ClientSettings: Sendable {
 
     package init(_ settings: [String: String]) { self.settings = settings }
 
-    var document: Document { .fields(settings.sorted { $0.key < $1.key }.map { .init($0.key, .text($0.value)) }) }
+    var document: JSONValue { .object(settings.sorted { $0.key < $1.key }.map { .init($0.key, .string($0.value)) }) }
 
     /// The settings as the contents of a file.
     ///

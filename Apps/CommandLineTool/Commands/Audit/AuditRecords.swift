@@ -8,6 +8,7 @@ import MyelinClient
 import Primitives
 import RecordBatch
 import Text
+import ToolRecords
 import WireProtocol
 import Yams
 

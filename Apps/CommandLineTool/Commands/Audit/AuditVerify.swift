@@ -5,6 +5,7 @@ import ClusterSecurity
 import Foundation
 import Primitives
 import Text
+import ToolRecords
 
 struct AuditVerify: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
@@ -105,23 +106,24 @@ struct AuditVerifyReport: Report {
     var isWell: Bool { findings.isEmpty && missing.isEmpty }
     private var recordCount: Int64 { chains.reduce(0) { $0 + $1.count } }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "isWhole": .bool(isWell), "hasBeginning": .bool(hasBeginning), "recordCount": .integer(recordCount),
-            "findings": .list(
+            "isWhole": .boolean(isWell), "hasBeginning": .boolean(hasBeginning), "recordCount": .integer(recordCount),
+            "findings": .array(
                 findings.map {
                     [
-                        "problem": .text($0.flaw.text), "writer": .text($0.writer), "sequence": .optional($0.sequence),
+                        "problem": .string($0.flaw.text), "writer": .string($0.writer),
+                        "sequence": .optional($0.sequence),
                         "place": .optional($0.place),
                     ]
                 }),
-            "missingHashes": .texts(missing),
-            "writers": .list(
+            "missingHashes": .strings(missing),
+            "writers": .array(
                 chains.map {
                     [
-                        "writer": .text($0.last.writer), "firstSequence": .integer($0.first),
+                        "writer": .string($0.last.writer), "firstSequence": .integer($0.first),
                         "lastSequence": .integer($0.last.sequence), "lastTime": .integer($0.time),
-                        "lastHash": .text($0.last.hash),
+                        "lastHash": .string($0.last.hash),
                     ]
                 }),
         ]

@@ -6,6 +6,8 @@ import ArgumentParser
 import Foundation
 import Primitives
 import RecordBatch
+import Text
+import ToolRecords
 import WireProtocol
 
 struct BenchCommand: ParsableCommand {
@@ -54,17 +56,17 @@ struct BenchReport: Report {
     /// Name, what it measures, values.
     var histograms: [(name: String, meaning: String, values: LatencyHistogram)] = []
     /// The parameters that the benchmark ran with.
-    var parameters: [Document.Field] = []
+    var parameters: [JSONMember] = []
 
-    var document: Document {
-        .fields(
+    var document: JSONValue {
+        .object(
             [
-                .init("benchmark", .text(name)), .init("topic", .text(topic)),
+                .init("benchmark", .string(name)), .init("topic", .string(topic)),
                 .init("recordCount", .integer(recordCount)),
                 .init("byteCount", .integer(byteCount)), .init("elapsedNanoseconds", .integer(elapsed)),
-                .init("recordsPerSecond", .number(Units.perSecond(recordCount, elapsed))),
-                .init("bytesPerSecond", .number(Units.perSecond(byteCount, elapsed))),
-                .init("parameters", .fields(parameters)),
+                .init("recordsPerSecond", .double(Units.perSecond(recordCount, elapsed))),
+                .init("bytesPerSecond", .double(Units.perSecond(byteCount, elapsed))),
+                .init("parameters", .object(parameters)),
             ] + histograms.map { .init($0.name, $0.values.document) })
     }
 
@@ -80,27 +82,5 @@ struct BenchReport: Report {
                 ["", "\(histogram.meaning): \(histogram.values.summary)"]
                     + histogram.values.bars(width: min((terminal.width ?? 80) - 26, 50))
             }
-    }
-}
-
-/// Payload for measuring: text that compresses about as well as JSON events do, different in each record.
-struct BenchPayload {
-    private var entropy: Entropy
-    private let byteCount: Int
-
-    init(byteCount: Int, seed: UInt64 = 1) {
-        self.byteCount = byteCount
-        entropy = Entropy(seed: seed)
-    }
-
-    /// Half of the bytes repeat, half are hexadecimal digits of random numbers.
-    mutating func next() -> SharedBytes {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(byteCount + 32)
-        while bytes.count < byteCount {
-            bytes += "\"measurement\": \"".utf8
-            bytes += hexadecimal(entropy.next(), digits: 16).utf8
-        }
-        return SharedBytes(Array(bytes.prefix(byteCount)))
     }
 }

@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import MyelinClient
 import Primitives
+import ToolRecords
 import WireProtocol
 
 struct BenchConsume: ParsableCommand, NodeCommand {
@@ -51,7 +52,7 @@ struct BenchConsume: ParsableCommand, NodeCommand {
             while recordCount < wanted, await !consumer.hasReachedEnd {
                 let records = try await consumer.poll()
                 recordCount += Int64(records.count)
-                byteCount += records.reduce(0) { $0 + Int64(($1.key?.count ?? 0) + ($1.value?.count ?? 0)) }
+                byteCount += Int64(records.byteCount)
                 let elapsed = (ContinuousClock.now - start).nanoseconds
                 progress.update(
                     Double(recordCount) / Double(wanted),

@@ -4,6 +4,8 @@ import ArgumentParser
 import Foundation
 import Primitives
 import StorageEngine
+import Text
+import ToolRecords
 
 struct BenchDisk: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
@@ -155,19 +157,19 @@ private struct DiskReport: Report {
     let bandwidthBytes: Int64
     let bandwidthNanoseconds: Int64
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "benchmark": "disk", "mechanism": .text(mechanism),
-            "synchronizedWrites": .list(
+            "benchmark": "disk", "mechanism": .string(mechanism),
+            "synchronizedWrites": .array(
                 rows.map {
                     [
                         "blockSize": .integer($0.blockSize), "latencyNanoseconds": $0.latencies.document,
-                        "bytesPerSecond": .number(Units.perSecond($0.byteCount, $0.elapsed)),
+                        "bytesPerSecond": .double(Units.perSecond($0.byteCount, $0.elapsed)),
                     ]
                 }),
             "sequentialWrite": [
                 "byteCount": .integer(bandwidthBytes), "elapsedNanoseconds": .integer(bandwidthNanoseconds),
-                "bytesPerSecond": .number(Units.perSecond(bandwidthBytes, bandwidthNanoseconds)),
+                "bytesPerSecond": .double(Units.perSecond(bandwidthBytes, bandwidthNanoseconds)),
             ],
         ]
     }

@@ -4,6 +4,8 @@ import AdminClient
 import ArgumentParser
 import MyelinClient
 import Primitives
+import Text
+import ToolRecords
 
 struct BenchProduce: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -51,14 +53,12 @@ struct BenchProduce: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         _ = try await topicOptions.prepare(node, context)
-        let values = makeValues()
+        let payload = BenchPayload(byteCount: recordSize.byteCount)
         let progress = Progress("bench produce", on: context)
         defer { progress.finish() }
         let start = ContinuousClock.now
-        let tally = try await RecordSender.with(node, settings) { sender in
-            for number in stride(from: 0, to: records, by: values.count) {
-                let count = Int(Swift.min(records - number, Int64(values.count)))
-                try await sender.send(values[..<count].map { ProducerRecord(topic: topicOptions.topic, value: $0) })
+        let tally = try await node.send(with: settings) { sender in
+            try await payload.send(records, to: topicOptions.topic, through: sender) { number in
                 progress.update(Double(number) / Double(records), rate(sender.tally, since: start))
             }
         }
@@ -74,8 +74,8 @@ struct BenchProduce: ParsableCommand, NodeCommand {
             histograms: [("latencyNanoseconds", "acknowledged after", tally.latencies)],
             parameters: [
                 .init("recordSize", .integer(recordSize.byteCount)), .init("batchSize", .integer(batchSize.byteCount)),
-                .init("inFlight", .integer(inFlight)), .init("compression", .text(compression.rawValue)),
-                .init("acks", .text(acks.rawValue)),
+                .init("inFlight", .integer(inFlight)), .init("compression", .string(compression.rawValue)),
+                .init("acks", .string(acks.rawValue)),
             ])
     }
 
@@ -92,11 +92,5 @@ struct BenchProduce: ParsableCommand, NodeCommand {
         settings.batchByteCountMax = batchSize.byteCount
         settings.bufferByteCountMax = inFlight * batchSize.byteCount
         return settings
-    }
-
-    /// Values to send in turn, enough of them that caching does not distort the result.
-    private func makeValues() -> [SharedBytes] {
-        var payload = BenchPayload(byteCount: recordSize.byteCount)
-        return (0..<Swift.min(4096, Swift.max(4, (4 << 20) / recordSize.byteCount))).map { _ in payload.next() }
     }
 }

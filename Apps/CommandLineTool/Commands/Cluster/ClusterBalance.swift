@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct ClusterBalance: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -85,18 +86,18 @@ struct ClusterBalance: ParsableCommand, NodeCommand {
 struct BalanceReport: Report {
     let plan: Admin.BalanceResponse
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "isBalanced": .bool(plan.isBalanced), "isApplied": .bool(plan.isApplied),
+            "isBalanced": .boolean(plan.isBalanced), "isApplied": .boolean(plan.isApplied),
             "electionCount": .integer(plan.electionCount),
-            "moves": .list(
+            "moves": .array(
                 plan.moves.map {
                     [
-                        "topic": .text($0.topic), "partition": .integer($0.partition.rawValue),
+                        "topic": .string($0.topic), "partition": .integer($0.partition.rawValue),
                         "previousReplicas": .nodes($0.previousReplicas), "replicas": .nodes($0.replicas),
-                        "byteCount": .integer($0.byteCount), "reason": .text($0.reason),
+                        "byteCount": .integer($0.byteCount), "reason": .string($0.reason),
                     ]
-                }), "brokers": .list(plan.brokers.map(\.document)),
+                }), "brokers": .array(plan.brokers.map(\.document)),
         ]
     }
 
@@ -155,9 +156,9 @@ extension Admin.BalanceResponse {
 }
 
 extension Admin.BrokerLoad {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "nodeId": .integer(nodeID.rawValue), "rack": .text(rack), "leaderCount": .integer(leaderCount),
+            "nodeId": .integer(nodeID.rawValue), "rack": .string(rack), "leaderCount": .integer(leaderCount),
             "replicaCount": .integer(replicaCount), "byteCount": .integer(byteCount),
             "plannedLeaderCount": .integer(plannedLeaderCount),
             "plannedReplicaCount": .integer(plannedReplicaCount), "plannedByteCount": .integer(plannedByteCount),
@@ -172,12 +173,12 @@ extension Admin.BrokerLoad {
 struct MoveStatusReport: Report {
     let moves: [Admin.PartitionMoveProgress]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "moves": .list(
+            "moves": .array(
                 moves.map {
                     [
-                        "topic": .text($0.topic), "partition": .integer($0.partition.rawValue),
+                        "topic": .string($0.topic), "partition": .integer($0.partition.rawValue),
                         "replicas": .nodes($0.replicas), "addingReplicas": .nodes($0.addingReplicas),
                         "removingReplicas": .nodes($0.removingReplicas), "byteCount": .integer($0.byteCount),
                         "bytesLeft": .integer($0.bytesLeft),

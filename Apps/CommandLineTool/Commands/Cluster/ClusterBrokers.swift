@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import Foundation
 import Primitives
+import Text
 import WireProtocol
 
 struct ClusterBrokers: ParsableCommand {
@@ -79,7 +80,7 @@ struct BrokerUnregister: ParsableCommand, NodeCommand {
         try context.show(
             Sentence(
                 "\(verb) broker \(id.node)",
-                ["brokerId": .integer(id.node.rawValue), "unregistered": .bool(!confirmation.validateOnly)]),
+                ["brokerId": .integer(id.node.rawValue), "unregistered": .boolean(!confirmation.validateOnly)]),
             as: outputOptions.output)
     }
 }
@@ -88,7 +89,7 @@ struct BrokerListReport: Report {
     let brokers: [Admin.BrokerInfo]
     let now: Timestamp
 
-    var document: Document { ["brokers": .list(brokers.map(\.document))] }
+    var document: JSONValue { ["brokers": .array(brokers.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([
@@ -134,13 +135,13 @@ extension Admin.BrokerInfo {
         return Units.duration(milliseconds: max(now.rawValue - startedAt.rawValue, 0))
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "nodeId": .integer(nodeID.rawValue), "endpoints": .list(endpoints.map(\.document)), "rack": .text(rack),
-            "version": .text(version), "isFenced": .bool(isFenced), "startedAt": .time(startedAt),
+            "nodeId": .integer(nodeID.rawValue), "endpoints": .array(endpoints.map(\.document)), "rack": .string(rack),
+            "version": .string(version), "isFenced": .boolean(isFenced), "startedAt": .time(startedAt),
             "leaderCount": .integer(leaderCount), "replicaCount": .integer(replicaCount),
-            "byteCount": .integer(byteCount), "state": .text(state), "inSyncCount": .integer(inSyncCount),
-            "isInControlledShutdown": .bool(isInControlledShutdown), "isDraining": .bool(isDraining),
+            "byteCount": .integer(byteCount), "state": .string(state), "inSyncCount": .integer(inSyncCount),
+            "isInControlledShutdown": .boolean(isInControlledShutdown), "isDraining": .boolean(isDraining),
             "freeByteCount": .optional(freeByteCount), "error": .error(error),
         ]
     }

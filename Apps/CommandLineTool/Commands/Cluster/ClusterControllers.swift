@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import Transport
 import WireProtocol
 
@@ -191,8 +192,8 @@ struct ControllerListReport: Report {
     let activeID: NodeID
     let controllers: [Admin.ControllerInfo]
 
-    var document: Document {
-        ["controllerId": .integer(activeID.rawValue), "controllers": .list(controllers.map(\.document))]
+    var document: JSONValue {
+        ["controllerId": .integer(activeID.rawValue), "controllers": .array(controllers.map(\.document))]
     }
 
     func lines(on terminal: Terminal) -> [String] {
@@ -225,13 +226,13 @@ extension Admin.Endpoint {
 extension Admin.ControllerInfo {
     var role: String { isActive ? "active" : isVoter ? "voter" : "observer" }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "nodeId": .integer(nodeID.rawValue), "endpoints": .list(endpoints.map(\.document)),
-            "isActive": .bool(isActive), "term": .integer(term.rawValue),
+            "nodeId": .integer(nodeID.rawValue), "endpoints": .array(endpoints.map(\.document)),
+            "isActive": .boolean(isActive), "term": .integer(term.rawValue),
             "logEndOffset": logEndOffset.rawValue < 0 ? .null : .integer(logEndOffset.rawValue),
-            "isVoter": .bool(isVoter),
-            "directoryId": .text(directoryID),
+            "isVoter": .boolean(isVoter),
+            "directoryId": .string(directoryID),
             "lagRecordCount": lagRecordCount < 0 ? .null : .integer(lagRecordCount),
             "lastContactMilliseconds": lastContactMilliseconds < 0 ? .null : .integer(lastContactMilliseconds),
         ]

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct ClusterDrain: ParsableCommand, NodeCommand {
@@ -84,7 +85,7 @@ struct ClusterDrain: ParsableCommand, NodeCommand {
         try context.show(
             Sentence(
                 "\(verb) the drain of broker \(id.node): it may get partitions again",
-                ["brokerId": .integer(id.node.rawValue), "state": .text("active")]), as: outputOptions.output)
+                ["brokerId": .integer(id.node.rawValue), "state": .string("active")]), as: outputOptions.output)
     }
 
     private func untilEmpty(_ node: NodeSession, _ context: CommandEnvironment, _ total: Int64) async throws {
@@ -135,9 +136,9 @@ struct DrainReport: Report {
     let holdings: Admin.BrokerDrainResponse
     let connection: ConnectionOptions
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "brokerId": .integer(id.rawValue), "state": .text(state), "leaderCount": .integer(holdings.leaderCount),
+            "brokerId": .integer(id.rawValue), "state": .string(state), "leaderCount": .integer(holdings.leaderCount),
             "replicaCount": .integer(holdings.replicaCount),
         ]
     }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct ClusterFeatures: ParsableCommand, NodeCommand {
@@ -59,7 +60,7 @@ struct ClusterFeatures: ParsableCommand, NodeCommand {
 struct FeatureListReport: Report {
     let features: [Admin.FeatureInfo]
 
-    var document: Document { ["features": .list(features.map(\.document))] }
+    var document: JSONValue { ["features": .array(features.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("FEATURE"), .number("LEVEL"), .number("MIN"), .number("MAX")])

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct ClusterHealth: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -33,14 +34,15 @@ struct ClusterHealth: ParsableCommand, NodeCommand {
 struct HealthReport: Report {
     let health: Admin.HealthResponse
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "status": .text("\(health.status)"),
-            "checks": .list(
+            "status": .string("\(health.status)"),
+            "checks": .array(
                 health.checks.map { check in
                     [
-                        "name": .text(check.name), "status": .text(check.status.word), "summary": .text(check.summary),
-                        "remedy": .text(check.remedy),
+                        "name": .string(check.name), "status": .string(check.status.word),
+                        "summary": .string(check.summary),
+                        "remedy": .string(check.remedy),
                     ]
                 }),
         ]

@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import Foundation
 import Primitives
+import Text
 
 struct ClusterInfo: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -52,16 +53,16 @@ struct ClusterInfoReport: Report {
         info.features.isEmpty ? [] : [""] + FeatureListReport(features: info.features).lines(on: terminal)
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "clusterId": .text(info.clusterID), "controllerId": .integer(info.controllerID.rawValue),
+            "clusterId": .string(info.clusterID), "controllerId": .integer(info.controllerID.rawValue),
             "answeringNodeId": .integer(info.answeringNodeID.rawValue),
             "topicCount": .integer(info.topicCount), "internalTopicCount": .integer(info.internalTopicCount),
             "partitionCount": .integer(info.partitionCount),
             "underReplicatedPartitionCount": .integer(info.underReplicatedPartitionCount),
             "offlinePartitionCount": .integer(info.offlinePartitionCount),
-            "brokers": .list(info.brokers.map(\.document)), "controllers": .list(info.controllers.map(\.document)),
-            "features": .list(info.features.map(\.document)),
+            "brokers": .array(info.brokers.map(\.document)), "controllers": .array(info.controllers.map(\.document)),
+            "features": .array(info.features.map(\.document)),
         ]
     }
 }
@@ -69,18 +70,18 @@ struct ClusterInfoReport: Report {
 extension Admin.Endpoint {
     var shown: String { "\(listenerName)://\(host.contains(":") ? "[\(host)]" : host):\(port)" }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "listenerName": .text(listenerName), "host": .text(host), "port": .integer(port),
-            "securityProtocol": .text(securityProtocol),
+            "listenerName": .string(listenerName), "host": .string(host), "port": .integer(port),
+            "securityProtocol": .string(securityProtocol),
         ]
     }
 }
 
 extension Admin.FeatureInfo {
-    var document: Document {
+    var document: JSONValue {
         [
-            "name": .text(name), "finalizedLevel": .integer(finalizedLevel),
+            "name": .string(name), "finalizedLevel": .integer(finalizedLevel),
             "supportedLevelMin": .integer(supportedLevelMin), "supportedLevelMax": .integer(supportedLevelMax),
         ]
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct ObjectiveCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -97,8 +98,8 @@ struct ObjectiveSet: ParsableCommand, PortalCommand {
             consequences: terms.filter { $0.1 != nil && $0.2 == nil }.map {
                 "This removes the objective for \($0.0) and the history of its error budget."
             },
-            call: topic.call(.put, "objectives", body: .fields(terms.map { .init($0.0, $0.2?.terms ?? .null) })),
-            fields: ["topic": .text(topic.name)])
+            call: topic.call(.put, "objectives", body: .object(terms.map { .init($0.0, $0.2?.terms ?? .null) })),
+            fields: ["topic": .string(topic.name)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 
@@ -125,9 +126,9 @@ private struct PortalObjectives: Tabular {
             }
         }
 
-        var terms: Document {
-            .fields(
-                [.init("percent", .text(percent)), .init("group", .optional(group))]
+        var terms: JSONValue {
+            .object(
+                [.init("percent", .string(percent)), .init("group", .optional(group))]
                     + limits.map { .init("\($0.name)Minutes", .integer($0.minutes)) })
         }
 

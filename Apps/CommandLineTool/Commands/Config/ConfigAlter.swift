@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Settings
+import Text
 import WireProtocol
 
 struct ConfigAlter: ParsableCommand, NodeCommand {
@@ -52,7 +53,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
             fields: {
                 [
                     .init("resource", $0.resource.document),
-                    .init("changed", .bool($0.error == nil && !validateOnly)),
+                    .init("changed", .boolean($0.error == nil && !validateOnly)),
                 ]
             })
         warn(about: resource, in: context)

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct ConfigCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -71,5 +72,5 @@ extension Admin.ConfigResource {
 
     var subject: Subject { type == .topic ? .topic(name) : .other(shown) }
 
-    var document: Document { ["type": .text("\(type)"), "name": .text(name)] }
+    var document: JSONValue { ["type": .string("\(type)"), "name": .string(name)] }
 }

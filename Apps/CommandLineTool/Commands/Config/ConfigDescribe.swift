@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct ConfigDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -47,12 +48,12 @@ struct ConfigDescriptionReport: Report {
     let descriptions: [Admin.ConfigDescription]
     let showsAll: Bool
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "resources": .list(
+            "resources": .array(
                 descriptions.map {
                     [
-                        "resource": $0.resource.document, "configs": .list($0.entries.map(\.document)),
+                        "resource": $0.resource.document, "configs": .array($0.entries.map(\.document)),
                         "error": .error($0.error),
                     ]
                 })

@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import Primitives
 import Settings
+import Text
 import WireProtocol
 
 struct ConfigExplain: ParsableCommand, ToolCommand {
@@ -109,18 +110,18 @@ struct SettingReport: Report {
         return [""] + table.lines(on: terminal)
     }
 
-    var document: Document {
+    var document: JSONValue {
         let definition = meaning.definition
         return [
-            "name": .text(definition.name), "value": .optional(entry?.value),
+            "name": .string(definition.name), "value": .optional(entry?.value),
             "origin": .optional(entry.map { "\($0.origin)" }),
             "defaultValue": definition.isSensitive ? .null : .optional(meaning.builtIn),
-            "type": .text(definition.kind.rawValue), "unit": .text(definition.unit.rawValue),
-            "allowed": .text("\(definition.allowed)"), "appliesTo": .text(meaning.owner.rawValue),
-            "scope": .text(definition.scope.rawValue), "isSensitive": .bool(definition.isSensitive),
-            "hasEffect": .bool(definition.effect != .none), "related": .texts(meaning.relatives),
-            "documentation": .text(definition.documentation),
-            "synonyms": entry?.document["synonyms"] ?? .list([]),
+            "type": .string(definition.kind.rawValue), "unit": .string(definition.unit.rawValue),
+            "allowed": .string("\(definition.allowed)"), "appliesTo": .string(meaning.owner.rawValue),
+            "scope": .string(definition.scope.rawValue), "isSensitive": .boolean(definition.isSensitive),
+            "hasEffect": .boolean(definition.effect != .none), "related": .strings(meaning.relatives),
+            "documentation": .string(definition.documentation),
+            "synonyms": entry?.document["synonyms"] ?? .array([]),
         ]
     }
 }

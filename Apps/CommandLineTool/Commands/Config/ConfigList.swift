@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Settings
+import Text
 
 struct ConfigList: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
@@ -38,8 +39,8 @@ extension SettingOwner: ExpressibleByArgument {}
 struct SettingListReport: Report {
     let meanings: [SettingMeaning]
 
-    var document: Document {
-        ["settings": .list(meanings.map { SettingReport(meaning: $0, entry: nil).document })]
+    var document: JSONValue {
+        ["settings": .array(meanings.map { SettingReport(meaning: $0, entry: nil).document })]
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Text
 
 struct ProfileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -75,7 +76,7 @@ struct ProfileAdd: ParsableCommand, ToolCommand {
         try context.show(
             Sentence(
                 "profile \(name) is \(address)\(isCurrent ? ", and current" : "")",
-                ["name": .text(name), "cluster": .text(address), "isCurrent": .bool(isCurrent)]),
+                ["name": .string(name), "cluster": .string(address), "isCurrent": .boolean(isCurrent)]),
             as: outputOptions.output)
     }
 }
@@ -119,7 +120,7 @@ struct ProfileUse: ParsableCommand, ToolCommand {
         try context.show(
             Sentence(
                 "current profile is \(name), \(profile.cluster)",
-                ["name": .text(name), "cluster": .text(profile.cluster), "isCurrent": true]),
+                ["name": .string(name), "cluster": .string(profile.cluster), "isCurrent": true]),
             as: outputOptions.output)
     }
 }
@@ -159,21 +160,21 @@ struct ProfileRemove: ParsableCommand, ToolCommand {
         file.remove(name)
         try file.save(to: context.profilePath)
         try context.show(
-            Sentence("removed profile \(name)", ["name": .text(name), "removed": true]), as: outputOptions.output)
+            Sentence("removed profile \(name)", ["name": .string(name), "removed": true]), as: outputOptions.output)
     }
 }
 
 struct ProfileListReport: Report {
     let file: ProfileFile
 
-    var document: Document {
+    var document: JSONValue {
         [
             "current": .optional(file.current),
-            "profiles": .list(
+            "profiles": .array(
                 file.profiles.map {
                     [
-                        "name": .text($0.name), "cluster": .text($0.cluster),
-                        "isCurrent": .bool($0.name == file.current), "user": .optional($0.login.user),
+                        "name": .string($0.name), "cluster": .string($0.cluster),
+                        "isCurrent": .boolean($0.name == file.current), "user": .optional($0.login.user),
                         "ca": .optional($0.login.ca), "certificate": .optional($0.login.certificate),
                         "portal": .optional($0.portal),
                     ]

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 extension Comparison {
     func change(of topic: DeclaredState.Topic) throws -> Change? {
         guard let found = known.topics[topic.name] else { return try creation(of: topic) }
@@ -20,7 +22,7 @@ extension Comparison {
         if !edit.fields.isEmpty {
             try check(.developer, in: topic.owner, at: topic.place)
             let query: KeyValuePairs<String, String?> = ["environment": known.environment]
-            let body = Document.fields(edit.body)
+            let body = JSONValue.object(edit.body)
             change.calls.append(PortalCall(.patch, "topics", topic.name, query: query, body: body))
             change.check = PortalCall(.post, "topics", topic.name, "check", query: query, body: body)
         }
@@ -39,7 +41,7 @@ extension Comparison {
         change.fields.insert(Change.Field("owner", from: owner, to: topic.owner), at: 0)
         return PortalCall(
             .put, "topics", topic.name, "owner", query: ["environment": known.environment],
-            body: ["tenant": .text(topic.owner)])
+            body: ["tenant": .string(topic.owner)])
     }
 
     private func creation(of topic: DeclaredState.Topic) throws -> Change {
@@ -56,8 +58,8 @@ extension Comparison {
         // Fields can be masked only by editing a topic, not when creating it.
         let masked = edit.body.filter { $0.name == "maskedFields" }
         let rest = edit.body.filter { $0.name != "maskedFields" }
-        let body = Document.fields(
-            [.init("name", .text(topic.name)), .init("environment", .text(known.environment))] + rest)
+        let body = JSONValue.object(
+            [.init("name", .string(topic.name)), .init("environment", .string(known.environment))] + rest)
         var change = Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
             calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],
@@ -65,7 +67,7 @@ extension Comparison {
         if !masked.isEmpty {
             change.calls.append(
                 PortalCall(
-                    .patch, "topics", topic.name, query: ["environment": known.environment], body: .fields(masked)))
+                    .patch, "topics", topic.name, query: ["environment": known.environment], body: .object(masked)))
         }
         return change
     }
@@ -74,15 +76,15 @@ extension Comparison {
 /// What is different about a topic, for people and for the API.
 private struct Edit {
     private(set) var fields: [Change.Field] = []
-    private(set) var body: [Document.Field] = []
+    private(set) var body: [JSONMember] = []
 
     /// - Parameter found: nil for a topic that is to be made.
     init(_ topic: DeclaredState.Topic, from found: PortalTopic?, _ live: PortalTopic.Live?) {
-        set("description", found?.description, topic.description) { .text($0) }
-        set("classification", found?.classification, topic.classification) { .text($0) }
+        set("description", found?.description, topic.description) { .string($0) }
+        set("classification", found?.classification, topic.classification) { .string($0) }
         let masked = topic.maskedFields
         set("maskedFields", found?.maskedFields?.joined(separator: ", "), masked?.joined(separator: ", ")) { _ in
-            .texts(masked ?? [])
+            .strings(masked ?? [])
         }
         set("partitions", live.map { "\($0.partitions)" }, topic.partitions.map { "\($0)" }) { _ in
             .integer(topic.partitions ?? 0)
@@ -92,10 +94,10 @@ private struct Edit {
         for (name, value) in settings {
             fields.append(Change.Field(name, from: live?.settings[name], to: value))
         }
-        body.append(.init("settings", .fields(settings.map { .init($0, .text($1 ?? "")) })))
+        body.append(.init("settings", .object(settings.map { .init($0, .string($1 ?? "")) })))
     }
 
-    private mutating func set(_ name: String, _ old: String?, _ new: String?, _ value: (String) -> Document) {
+    private mutating func set(_ name: String, _ old: String?, _ new: String?, _ value: (String) -> JSONValue) {
         guard let new, new != old ?? "" else { return }
         fields.append(Change.Field(name, from: old, to: new))
         body.append(.init(name, value(new)))

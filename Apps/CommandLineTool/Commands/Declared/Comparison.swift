@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Primitives
+import Text
 
 /// Compares what files declare with what the portal has. Nothing is ever taken away.
 struct Comparison {
@@ -30,13 +31,13 @@ struct Comparison {
         let fields = wanted.compactMap { name, new, old in
             new.flatMap { $0 == old ?? "" ? nil : Change.Field(name, from: old, to: $0) }
         }
-        let body = fields.map { Document.Field($0.name, .text($0.new ?? "")) }
+        let body = fields.map { JSONMember($0.name, .string($0.new ?? "")) }
         let change = Change(
             action: facts == nil ? .create : .change, subject: "tenant \(tenant.name)", fields: fields,
             calls: [
                 facts == nil
-                    ? PortalCall(.post, "tenants", body: .fields([.init("name", .text(tenant.name))] + body))
-                    : PortalCall(.patch, "tenants", tenant.name, body: .fields(body))
+                    ? PortalCall(.post, "tenants", body: .object([.init("name", .string(tenant.name))] + body))
+                    : PortalCall(.patch, "tenants", tenant.name, body: .object(body))
             ], place: tenant.place)
         let changes = (facts == nil || !fields.isEmpty ? [change] : []) + members(of: tenant)
         if facts != nil, !changes.isEmpty { try check(.admin, in: tenant.name, at: tenant.place) }
@@ -54,7 +55,7 @@ struct Comparison {
                 Change(
                     action: roles[email] == nil ? .create : .change, subject: "member \(email) of \(tenant.name)",
                     fields: [Change.Field("role", from: roles[email], to: role)],
-                    calls: [PortalCall(.put, "tenants", tenant.name, "members", email, body: ["role": .text(role)])],
+                    calls: [PortalCall(.put, "tenants", tenant.name, "members", email, body: ["role": .string(role)])],
                     place: tenant.place)
             }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct ExportCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -54,55 +55,55 @@ private struct Export: Report {
     var topics: [PortalTopic] = []
     var access: [PortalRequest] = []
 
-    var document: Document {
-        .fields(
+    var document: JSONValue {
+        .object(
             [
                 ("tenants", tenants.map(\.document)),
-                ("applications", tenants.flatMap(\.applications).map { ["name": .text($0.name)] }),
+                ("applications", tenants.flatMap(\.applications).map { ["name": .string($0.name)] }),
                 ("topics", topics.map(\.document)), ("access", access.map(\.declaration)),
-            ].filter { !$0.1.isEmpty }.map { .init($0.0, .list($0.1)) })
+            ].filter { !$0.1.isEmpty }.map { .init($0.0, .array($0.1)) })
     }
 
     func lines(on terminal: Terminal) -> [String] { [] }
 }
 
-extension Document {
+extension JSONValue {
     /// A document of the given fields, leaving out the empty ones.
-    fileprivate static func declaration(_ fields: KeyValuePairs<String, Document>) -> Document {
-        .fields(
-            fields.filter { $0.value != "" && $0.value != .null && $0.value != .list([]) && $0.value != [:] }.map(
-                Field.init))
+    fileprivate static func declaration(_ fields: KeyValuePairs<String, JSONValue>) -> JSONValue {
+        .object(
+            fields.filter { $0.value != "" && $0.value != .null && $0.value != .array([]) && $0.value != [:] }.map(
+                JSONMember.init))
     }
 }
 
 extension KnownState.Tenant {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         .declaration([
-            "name": .text(facts.name), "contact": .text(facts.contact), "costCentre": .text(facts.costCentre),
-            "members": .fields(members.map { .init($0.email, .text($0.role)) }),
+            "name": .string(facts.name), "contact": .string(facts.contact), "costCentre": .string(facts.costCentre),
+            "members": .object(members.map { .init($0.email, .string($0.role)) }),
         ])
     }
 }
 
 extension PortalTopic {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         let settings = (live?.settings ?? [:]).filter { $0.key != "myelin.owner" }.sorted { $0.key < $1.key }
         return .declaration([
-            "name": .text(name), "owner": name.hasPrefix("\(tenant).") ? .null : .text(tenant),
-            "description": .text(description),
-            "classification": classification == "internal" ? .null : .text(classification),
-            "maskedFields": .texts(maskedFields ?? []), "partitions": live.map { .integer($0.partitions) } ?? .null,
-            "settings": .fields(settings.map { .init($0.key, .text($0.value)) }),
+            "name": .string(name), "owner": name.hasPrefix("\(tenant).") ? .null : .string(tenant),
+            "description": .string(description),
+            "classification": classification == "internal" ? .null : .string(classification),
+            "maskedFields": .strings(maskedFields ?? []), "partitions": live.map { .integer($0.partitions) } ?? .null,
+            "settings": .object(settings.map { .init($0.key, .string($0.value)) }),
         ])
     }
 }
 
 extension PortalRequest {
     /// The request as it would be declared in a file.
-    fileprivate var declaration: Document {
+    fileprivate var declaration: JSONValue {
         .declaration([
-            "application": .optional(application), "topic": .text(topic), "operation": .optional(operation),
-            "purpose": .text(purpose), "expires": .optional(expires),
+            "application": .optional(application), "topic": .string(topic), "operation": .optional(operation),
+            "purpose": .string(purpose), "expires": .optional(expires),
         ])
     }
 }

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Text
 
 /// Which files, and for which cluster.
 struct DeclaredOptions: ParsableArguments {
@@ -156,10 +157,10 @@ private struct ChangeReport: Report {
     /// What exists but is not declared; nil unless the user asked for it.
     var undeclared: [String]?
 
-    var document: Document {
-        .fields(
-            [.init("changes", .list(changes.map(\.document))), .init("applied", .bool(isApplied))]
-                + (undeclared.map { [.init("undeclared", .texts($0))] } ?? []))
+    var document: JSONValue {
+        .object(
+            [.init("changes", .array(changes.map(\.document))), .init("applied", .boolean(isApplied))]
+                + (undeclared.map { [.init("undeclared", .strings($0))] } ?? []))
     }
 
     func lines(on terminal: Terminal) -> [String] {
@@ -175,12 +176,12 @@ private struct ChangeReport: Report {
 }
 
 extension Change {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "action": .text(action.rawValue), "subject": .text(subject), "place": .text(place),
-            "fields": .list(
-                fields.map { ["name": .text($0.name), "old": .optional($0.old), "new": .optional($0.new)] }),
-            "notes": .texts(notes),
+            "action": .string(action.rawValue), "subject": .string(subject), "place": .string(place),
+            "fields": .array(
+                fields.map { ["name": .string($0.name), "old": .optional($0.old), "new": .optional($0.new)] }),
+            "notes": .strings(notes),
         ]
     }
 

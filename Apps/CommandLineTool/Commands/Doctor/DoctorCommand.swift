@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import Transport
 import WireProtocol
 
@@ -85,16 +86,17 @@ struct DoctorReport: Report {
     /// Whether any finding is more severe than info, which makes the exit status 1.
     var isWrong: Bool { findings.contains { $0.severity.rawValue > Admin.Severity.info.rawValue } }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "cluster": .text(address), "isWell": .bool(!isWrong),
-            "findings": .list(
+            "cluster": .string(address), "isWell": .boolean(!isWrong),
+            "findings": .array(
                 findings.map {
                     [
-                        "check": .text($0.check), "severity": .text("\($0.severity)"), "subject": .text($0.subject),
-                        "summary": .text($0.summary), "remedy": .text($0.remedy), "command": .text($0.command),
+                        "check": .string($0.check), "severity": .string("\($0.severity)"),
+                        "subject": .string($0.subject),
+                        "summary": .string($0.summary), "remedy": .string($0.remedy), "command": .string($0.command),
                     ]
-                }), "checksRun": .texts(checksRun),
+                }), "checksRun": .strings(checksRun),
         ]
     }
 

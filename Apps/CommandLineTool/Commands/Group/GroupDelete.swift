@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct GroupDelete: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -47,8 +48,8 @@ struct GroupDelete: ParsableCommand, NodeCommand {
             outcomes: outcomes, listName: "groups", line: { "\(verb) group \($0.groupID)" },
             fields: {
                 [
-                    .init("groupId", .text($0.groupID)),
-                    .init("deleted", .bool($0.error == nil && !confirmation.validateOnly)),
+                    .init("groupId", .string($0.groupID)),
+                    .init("deleted", .boolean($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .group($0.groupID) }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct GroupDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -35,7 +36,7 @@ struct GroupDescribe: ParsableCommand, NodeCommand {
 struct GroupDescriptionReport: Report {
     let groups: [Admin.GroupDescription]
 
-    var document: Document { ["groups": .list(groups.map(\.document))] }
+    var document: JSONValue { ["groups": .array(groups.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         groups.succeeded.enumerated().flatMap { index, group in
@@ -74,24 +75,24 @@ struct GroupDescriptionReport: Report {
 }
 
 extension Admin.GroupDescription {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "groupId": .text(groupID), "state": .text(state), "groupType": .text(groupType),
-            "protocolType": .text(protocolType), "protocolName": .text(protocolName),
+            "groupId": .string(groupID), "state": .string(state), "groupType": .string(groupType),
+            "protocolType": .string(protocolType), "protocolName": .string(protocolName),
             "coordinatorId": .integer(coordinatorID.rawValue), "generation": .integer(generation),
-            "members": .list(members.map(\.document)), "error": .error(error),
+            "members": .array(members.map(\.document)), "error": .error(error),
         ]
     }
 }
 
 extension Admin.GroupMember {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "memberId": .text(memberID), "groupInstanceId": .text(groupInstanceID), "clientId": .text(clientID),
-            "clientHost": .text(clientHost),
-            "assignment": .list(
+            "memberId": .string(memberID), "groupInstanceId": .string(groupInstanceID), "clientId": .string(clientID),
+            "clientHost": .string(clientHost),
+            "assignment": .array(
                 assignment.map {
-                    ["topic": .text($0.topic), "partitions": .list($0.partitions.map { .integer($0.rawValue) })]
+                    ["topic": .string($0.topic), "partitions": .array($0.partitions.map { .integer($0.rawValue) })]
                 }),
         ]
     }

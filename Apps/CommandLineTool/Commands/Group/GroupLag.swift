@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct GroupLag: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -41,7 +42,7 @@ struct GroupLagReport: Report {
     /// Whether to show a line for each partition instead of one for each group.
     let showsPartitions: Bool
 
-    var document: Document { ["groups": .list(groups.map(\.document))] }
+    var document: JSONValue { ["groups": .array(groups.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !groups.isEmpty else { return ["no groups"] }
@@ -111,27 +112,27 @@ extension Admin.GroupLag {
         return leftOut
     }
 
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "groupId": .text(groupID), "state": .text(state), "recordLag": .optional(knownRecordLag),
+            "groupId": .string(groupID), "state": .string(state), "recordLag": .optional(knownRecordLag),
             "timeLagMilliseconds": .optional(knownTimeLag),
             "uncommittedPartitionCount": .integer(Int64(uncommitted.partitionCount)),
             "uncommittedRecordCount": .integer(uncommitted.recordCount),
             "unansweredPartitionCount": .integer(Int64(unansweredPartitionCount)),
-            "partitions": .list(partitions.map(\.document)),
+            "partitions": .array(partitions.map(\.document)),
             "error": .error(error),
         ]
     }
 }
 
 extension Admin.PartitionLag {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "topic": .text(topic), "partition": .integer(partition.rawValue),
+            "topic": .string(topic), "partition": .integer(partition.rawValue),
             "committedOffset": .optional(committedOffset?.rawValue),
             "logStartOffset": .integer(logStartOffset.rawValue), "highWatermark": .integer(highWatermark.rawValue),
             "recordLag": .optional(recordLag), "timeLagMilliseconds": .optional(timeLagMilliseconds),
-            "memberId": .text(memberID), "clientId": .text(clientID), "clientHost": .text(clientHost),
+            "memberId": .string(memberID), "clientId": .string(clientID), "clientHost": .string(clientHost),
             "error": .error(error),
         ]
     }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct GroupList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -37,13 +38,13 @@ struct GroupList: ParsableCommand, NodeCommand {
 struct GroupListReport: Report {
     let groups: [Admin.GroupSummary]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "groups": .list(
+            "groups": .array(
                 groups.map {
                     [
-                        "groupId": .text($0.groupID), "state": .text($0.state), "groupType": .text($0.groupType),
-                        "protocolType": .text($0.protocolType), "memberCount": .integer($0.memberCount),
+                        "groupId": .string($0.groupID), "state": .string($0.state), "groupType": .string($0.groupType),
+                        "protocolType": .string($0.protocolType), "memberCount": .integer($0.memberCount),
                         "coordinatorId": .integer($0.coordinatorID.rawValue),
                     ]
                 })

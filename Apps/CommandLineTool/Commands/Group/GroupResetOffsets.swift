@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct GroupResetOffsets: ParsableCommand, NodeCommand {
@@ -97,14 +98,14 @@ struct OffsetResetReport: Report {
     let resets: [Admin.OffsetReset]
     let isPlan: Bool
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "partitions": .list(
+            "partitions": .array(
                 resets.map {
                     [
-                        "topic": .text($0.topic), "partition": .integer($0.partition.rawValue),
+                        "topic": .string($0.topic), "partition": .integer($0.partition.rawValue),
                         "previousOffset": .optional($0.previousOffset?.rawValue),
-                        "newOffset": .integer($0.newOffset.rawValue), "moved": .bool(!isPlan && $0.error == nil),
+                        "newOffset": .integer($0.newOffset.rawValue), "moved": .boolean(!isPlan && $0.error == nil),
                         "error": .error($0.error),
                     ]
                 })

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct BudgetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -83,13 +84,13 @@ struct BudgetSet: ParsableCommand, PortalCommand {
             throw Failure.usage("a budget has to be more than 0", advice: ["To have none: myelin budget remove"])
         }
         let rate = neverSlow ? nil : slowTo.map { Int64($0.byteCount) } ?? old.slowToBytesPerSecond
-        let percent = Document.optional((warnAt ?? old.warningPercent).map(Int64.init))
+        let percent = JSONValue.optional((warnAt ?? old.warningPercent).map(Int64.init))
         var change = PortalChange(
             verb: ("set", "set"), object: "the budget of \(tenant) to \(old.money.text(amount)) a month",
             call: PortalCall(
                 .put, "tenants", tenant, "budget",
                 body: ["amount": .integer(amount), "warningPercent": percent, "slowToBytesPerSecond": .optional(rate)]),
-            fields: ["tenant": .text(tenant), "amount": .integer(amount), "currency": .text(old.currency)])
+            fields: ["tenant": .string(tenant), "amount": .integer(amount), "currency": .string(old.currency)])
         if let rate, old.spent > amount, !old.isSlowed {
             change.consequences = [
                 "Tenant \(tenant) has spent \(old.money.text(old.spent)) already, "
@@ -120,13 +121,13 @@ struct BudgetRemove: ParsableCommand, PortalCommand {
         let old = try await portal.budget(of: tenant).value
         guard let amount = old.amount else {
             return try context.show(
-                Sentence("\(tenant) has no budget", ["tenant": .text(tenant), "changed": false]),
+                Sentence("\(tenant) has no budget", ["tenant": .string(tenant), "changed": false]),
                 as: outputOptions.output)
         }
         let change = PortalChange(
             verb: ("remove", "removed"), object: "the budget of \(tenant)",
             consequences: ["Tenant \(tenant) is no longer warned or slowed at \(old.money.text(amount))."],
-            call: PortalCall(.delete, "tenants", tenant, "budget"), fields: ["tenant": .text(tenant)])
+            call: PortalCall(.delete, "tenants", tenant, "budget"), fields: ["tenant": .string(tenant)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

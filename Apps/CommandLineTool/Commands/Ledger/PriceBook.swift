@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 struct PortalPlan: Decodable {
     struct Tier: Decodable {
         /// In the rate's unit.
@@ -12,10 +14,10 @@ struct PortalPlan: Decodable {
         var meter, unit: String
         var tiers: [Tier]
 
-        var document: Document {
+        var document: JSONValue {
             [
-                "meter": .text(meter), "unit": .text(unit),
-                "tiers": .list(tiers.map { ["from": .integer($0.from), "price": .text($0.price)] }),
+                "meter": .string(meter), "unit": .string(unit),
+                "tiers": .array(tiers.map { ["from": .integer($0.from), "price": .string($0.price)] }),
             ]
         }
     }
@@ -26,8 +28,8 @@ struct PortalPlan: Decodable {
     var rates: [Rate]
 
     /// - Parameter minimum: The API has it in minor units, and a file in major units.
-    func document(minimum: Document) -> Document {
-        ["name": .text(name), "minimum": minimum, "rates": .list(rates.map(\.document))]
+    func document(minimum: JSONValue) -> JSONValue {
+        ["name": .string(name), "minimum": minimum, "rates": .array(rates.map(\.document))]
     }
 }
 

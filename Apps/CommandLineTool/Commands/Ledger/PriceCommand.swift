@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct PriceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -90,8 +91,8 @@ struct PriceSet: ParsableCommand, PortalCommand {
             consequences: ["The prices apply to all usage from the first day of \(from) on."],
             call: PortalCall(
                 .put, "prices", "\(from)",
-                body: ["plans": .list(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
-            fields: ["from": .text("\(from)"), "plans": .texts(prices.plans.map(\.name))])
+                body: ["plans": .array(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
+            fields: ["from": .string("\(from)"), "plans": .strings(prices.plans.map(\.name))])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -121,7 +122,7 @@ struct PriceRemove: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("remove", "removed"), object: "the prices that begin in \(month)",
             consequences: ["The prices of the month before \(month) stay in force."],
-            call: PortalCall(.delete, "prices", "\(month)"), fields: ["from": .text("\(month)")])
+            call: PortalCall(.delete, "prices", "\(month)"), fields: ["from": .string("\(month)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -158,8 +159,9 @@ struct PricePlan: ParsableCommand, PortalCommand {
         try await portal.perform(PortalCall(.get, "tenants", tenant))
         let change = PortalChange(
             verb: ("put", "put"), object: "\(tenant) on plan \(plan) from \(from) on",
-            call: PortalCall(.put, "tenants", tenant, "plan", body: ["plan": .text(plan), "from": .text("\(from)")]),
-            fields: ["tenant": .text(tenant), "plan": .text(plan), "from": .text("\(from)")])
+            call: PortalCall(
+                .put, "tenants", tenant, "plan", body: ["plan": .string(plan), "from": .string("\(from)")]),
+            fields: ["tenant": .string(tenant), "plan": .string(plan), "from": .string("\(from)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -189,7 +191,7 @@ struct PriceChargeback: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("switch", "switched"), object: "chargeback \(position)",
             consequences: book.mode == mode ? [] : ["All statements from \(book.firstOpenMonth) on become \(mode)."],
-            call: PortalCall(.patch, "prices", body: ["mode": .text(mode)]), fields: ["mode": .text(mode)])
+            call: PortalCall(.patch, "prices", body: ["mode": .string(mode)]), fields: ["mode": .string(mode)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -222,7 +224,7 @@ struct PriceCurrency: ParsableCommand, PortalCommand {
             verb: ("set", "set"), object: "the currency to \(new)",
             consequences: old == new
                 ? [] : ["Prices, budgets and corrections are not converted from \(old) to \(new)."],
-            call: PortalCall(.patch, "prices", body: ["currency": .text(new)]), fields: ["currency": .text(new)])
+            call: PortalCall(.patch, "prices", body: ["currency": .string(new)]), fields: ["currency": .string(new)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

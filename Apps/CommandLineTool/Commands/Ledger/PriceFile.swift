@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import Text
 
 /// Plans as people keep them in YAML or JSON, with all money in major units. Its document reads back as a file.
 struct PriceFile: Report {
@@ -10,10 +11,10 @@ struct PriceFile: Report {
     let plans: [PortalPlan]
     let money: Money
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "currency": .text(money.currency),
-            "plans": .list(plans.map { $0.document(minimum: .text(money.decimal($0.minimum))) }),
+            "currency": .string(money.currency),
+            "plans": .array(plans.map { $0.document(minimum: .string(money.decimal($0.minimum))) }),
         ]
     }
 

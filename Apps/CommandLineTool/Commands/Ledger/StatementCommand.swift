@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 import Transport
 
 struct StatementCommand: ParsableCommand {
@@ -185,17 +186,17 @@ struct StatementCorrect: ParsableCommand, PortalCommand {
         let amount = try money.amount(refund ?? charge ?? "")
         guard amount > 0 else { throw Failure.usage("a correction has to be more than 0") }
         try await portal.perform(PortalCall(.get, "tenants", tenant, "statements", "\(Month.current)"))
-        let signed = Document.integer(refund == nil ? amount : -amount)
+        let signed = JSONValue.integer(refund == nil ? amount : -amount)
         let correction = "a \(refund == nil ? "charge" : "refund") of \(money.text(amount)) to \(tenant)"
         let change = PortalChange(
             verb: ("post", "posted"), object: correction,
             consequences: ["Only another correction can undo \(correction)."],
             call: PortalCall(
                 .post, "tenants", tenant, "corrections",
-                body: ["amount": signed, "reason": .text(reason), "corrects": .text("\(month)")]),
+                body: ["amount": signed, "reason": .string(reason), "corrects": .string("\(month)")]),
             fields: [
-                "tenant": .text(tenant), "amount": signed, "currency": .text(money.currency),
-                "corrects": .text("\(month)"),
+                "tenant": .string(tenant), "amount": signed, "currency": .string(money.currency),
+                "corrects": .string("\(month)"),
             ])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }

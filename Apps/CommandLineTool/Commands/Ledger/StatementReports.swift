@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 struct PortalShare: Decodable {
     var name: String
     var amount: Int64
@@ -35,7 +37,7 @@ struct StatementReport: Report {
     /// nil for every line.
     let grouping: StatementShow.Grouping?
 
-    var document: Document { statement.document }
+    var document: JSONValue { statement.document }
 
     func lines(on terminal: Terminal) -> [String] {
         let statement = statement.value

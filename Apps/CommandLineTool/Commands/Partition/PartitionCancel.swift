@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct PartitionCancel: ParsableCommand, NodeCommand {
@@ -52,7 +53,7 @@ struct PartitionCancel: ParsableCommand, NodeCommand {
         let verb = confirmation.validateOnly ? "would leave" : "left"
         let report = OutcomeReport(
             outcomes: outcomes, listName: "partitions", line: { "\(verb) \($0.place) on \($0.replicas.listed)" },
-            fields: { $0.fields + [.init("cancelled", .bool($0.error == nil && !confirmation.validateOnly))] })
+            fields: { $0.fields + [.init("cancelled", .boolean($0.error == nil && !confirmation.validateOnly))] })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 }

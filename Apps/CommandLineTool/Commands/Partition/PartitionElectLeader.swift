@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct PartitionElectLeader: ParsableCommand, NodeCommand {
@@ -55,7 +56,7 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
         guard !outcomes.isEmpty else {
             let settled = unclean ? "no partition is without a leader" : "every partition has its preferred leader"
             return try context.show(
-                Sentence("\(settled): nothing to elect", ["partitions": .list([])]), as: outputOptions.output)
+                Sentence("\(settled): nothing to elect", ["partitions": .array([])]), as: outputOptions.output)
         }
         let verb = confirmation.validateOnly ? "would lead" : "leads"
         let report = OutcomeReport(
@@ -69,10 +70,10 @@ struct PartitionElectLeader: ParsableCommand, NodeCommand {
             },
             fields: {
                 [
-                    .init("topic", .text($0.topic)), .init("partition", .integer($0.partition.rawValue)),
+                    .init("topic", .string($0.topic)), .init("partition", .integer($0.partition.rawValue)),
                     .init("previousLeaderId", .integer($0.previousLeaderID.rawValue)),
                     .init("leaderId", .integer($0.leaderID.rawValue)),
-                    .init("elected", .bool($0.error == nil && $0.changesLeader && !confirmation.validateOnly)),
+                    .init("elected", .boolean($0.error == nil && $0.changesLeader && !confirmation.validateOnly)),
                 ]
             })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .other($0.place) }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct PartitionList: ParsableCommand, NodeCommand {
@@ -72,7 +73,7 @@ struct PartitionList: ParsableCommand, NodeCommand {
 struct PartitionListReport: Report {
     let partitions: [Admin.PartitionInfo]
 
-    var document: Document { ["partitions": .list(partitions.map(\.document))] }
+    var document: JSONValue { ["partitions": .array(partitions.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !partitions.isEmpty else { return ["no partitions"] }
@@ -116,23 +117,23 @@ struct PartitionTable {
 }
 
 extension Admin.PartitionInfo {
-    var document: Document {
+    var document: JSONValue {
         [
-            "topic": .text(topic), "partition": .integer(partition.rawValue), "leaderId": .integer(leaderID.rawValue),
+            "topic": .string(topic), "partition": .integer(partition.rawValue), "leaderId": .integer(leaderID.rawValue),
             "leaderEpoch": .integer(leaderEpoch.rawValue), "partitionEpoch": .integer(partitionEpoch.rawValue),
             "replicas": .nodes(replicas), "inSyncReplicas": .nodes(inSyncReplicas),
             "eligibleLeaderReplicas": .nodes(eligibleLeaderReplicas), "offlineReplicas": .nodes(offlineReplicas),
             "logStartOffset": known(logStartOffset.rawValue), "highWatermark": known(highWatermark.rawValue),
             "lastStableOffset": known(lastStableOffset.rawValue), "logEndOffset": known(logEndOffset.rawValue),
             "byteCount": known(byteCount),
-            "logDirectory": .text(logDirectory), "error": .error(error), "addingReplicas": .nodes(addingReplicas),
+            "logDirectory": .string(logDirectory), "error": .error(error), "addingReplicas": .nodes(addingReplicas),
             "removingReplicas": .nodes(removingReplicas),
             "lastKnownLeaderId": .optional(lastKnownLeaderID.map { Int64($0.rawValue) }),
         ]
     }
 
     /// A number reported by the leader; null if the leader did not answer.
-    private func known(_ number: Int64) -> Document { error == nil ? .integer(number) : .null }
+    private func known(_ number: Int64) -> JSONValue { error == nil ? .integer(number) : .null }
 
     /// `1, 2, +4, -3`: replica 4 is being added and replica 3 is being removed.
     fileprivate var shownReplicas: String {

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct PartitionMove: ParsableCommand, NodeCommand {
@@ -64,7 +65,7 @@ struct PartitionMove: ParsableCommand, NodeCommand {
         if watch {
             try await untilDone(node, context, of: nil)
             try await MoveThrottle(node: node).remove()
-            return try context.show(Sentence("nothing moves", ["moves": .list([])]), as: outputOptions.output)
+            return try context.show(Sentence("nothing moves", ["moves": .array([])]), as: outputOptions.output)
         }
         try await node.checkNames(of: partitions)
         let moves = try await chosen(node)
@@ -180,7 +181,7 @@ struct PartitionMove: ParsableCommand, NodeCommand {
                 "\(verb) \($0.place) from \($0.previousReplicas.listed) to \($0.replicas.listed)"
                     + ($0.copiedByteCount > 0 ? ", \(Units.bytes($0.copiedByteCount)) \(copying)" : "")
             },
-            fields: { $0.fields + [.init("moved", .bool($0.error == nil && !isPlan))] })
+            fields: { $0.fields + [.init("moved", .boolean($0.error == nil && !isPlan))] })
         try await node.show(moves, report, as: outputOptions.output, in: context) { .other($0.place) }
     }
 }
@@ -190,9 +191,9 @@ extension Admin.PartitionMoveOutcome {
     var addedReplicas: [NodeID] { replicas.filter { !previousReplicas.contains($0) } }
     var copiedByteCount: Int64 { byteCount * Int64(addedReplicas.count) }
 
-    var fields: [Document.Field] {
+    var fields: [JSONMember] {
         [
-            .init("topic", .text(topic)), .init("partition", .integer(partition.rawValue)),
+            .init("topic", .string(topic)), .init("partition", .integer(partition.rawValue)),
             .init("previousReplicas", .nodes(previousReplicas)), .init("replicas", .nodes(replicas)),
             .init("copiedByteCount", .integer(copiedByteCount)),
         ]

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct PolicyList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -26,7 +27,7 @@ struct PolicyList: ParsableCommand, NodeCommand {
 struct PolicyListReport: Report {
     let policies: [Admin.TopicPolicy]
 
-    var document: Document { ["policies": .list(policies.map(\.document))] }
+    var document: JSONValue { ["policies": .array(policies.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !policies.isEmpty else { return ["no policy; set one: myelin policy set sizes partitions=1..12"] }
@@ -46,10 +47,10 @@ extension Admin.PolicyRule {
 }
 
 extension Admin.TopicPolicy {
-    var document: Document {
+    var document: JSONValue {
         [
-            "name": .text(name), "topics": .text(topics.isEmpty ? "*" : topics),
-            "rules": .fields(rules.map { .init($0.subject, .text($0.constraint)) }),
+            "name": .string(name), "topics": .string(topics.isEmpty ? "*" : topics),
+            "rules": .object(rules.map { .init($0.subject, .string($0.constraint)) }),
         ]
     }
 }

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct PolicyRemove: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -59,8 +60,8 @@ struct PolicyChangeReport: Report {
         (self.policies, verb, self.validateOnly) = (policies, "removed", validateOnly)
     }
 
-    var document: Document {
-        .fields([.init("policies", .list(policies.map(\.document))), .init(verb, .bool(!validateOnly))])
+    var document: JSONValue {
+        .object([.init("policies", .array(policies.map(\.document))), .init(verb, .boolean(!validateOnly))])
     }
 
     func lines(on terminal: Terminal) -> [String] {

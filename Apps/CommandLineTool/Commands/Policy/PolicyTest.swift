@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct PolicyTest: ParsableCommand, NodeCommand {
@@ -62,15 +63,15 @@ struct PolicyTest: ParsableCommand, NodeCommand {
 private struct PolicyTestReport: Report {
     let answer: Admin.PolicyTestResponse
 
-    var document: Document {
+    var document: JSONValue {
         [
             "violationCount": .integer(answer.violationCount),
-            "violations": .list(
+            "violations": .array(
                 answer.violations.map { violation in
                     [
-                        "topic": .text(violation.topic), "policy": .text(violation.policy),
-                        "subject": .text(violation.subject), "message": .text(violation.message),
-                        "validValue": .text(violation.validValue),
+                        "topic": .string(violation.topic), "policy": .string(violation.policy),
+                        "subject": .string(violation.subject), "message": .string(violation.message),
+                        "validValue": .string(violation.validValue),
                     ]
                 }),
         ]

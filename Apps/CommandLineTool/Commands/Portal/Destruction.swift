@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 /// A permanent deletion through the portal.
 struct Destruction {
     /// The verb, such as `delete`, from which messages also form the past tense.
@@ -26,6 +28,6 @@ struct Destruction {
         try context.show(
             Sentence(
                 "\(confirmation.validateOnly ? "would \(verb)" : "\(verb)d") \(subject)",
-                ["name": .text(name), "\(verb)d": .bool(!confirmation.validateOnly)]), as: format)
+                ["name": .string(name), "\(verb)d": .boolean(!confirmation.validateOnly)]), as: format)
     }
 }

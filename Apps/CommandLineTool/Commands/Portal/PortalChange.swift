@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 /// A change through the portal that can be tried with `--dry-run`.
 struct PortalChange {
     let verb: (present: String, past: String)
@@ -9,7 +11,7 @@ struct PortalChange {
     var consequences: [String] = []
     let call: PortalCall
     /// What the document says of the change, before its field `changed`.
-    let fields: KeyValuePairs<String, Document>
+    let fields: KeyValuePairs<String, JSONValue>
 
     func perform(
         _ confirmation: ConfirmationOptions, at portal: PortalSession, as format: OutputFormat,
@@ -20,7 +22,7 @@ struct PortalChange {
             try context.confirm(consequences, "Go on?", unless: confirmation.yes || consequences.isEmpty)
             try await portal.perform(call)
         }
-        let document = Document.fields(fields.map { .init($0, $1) } + [.init("changed", .bool(isReal))])
+        let document = JSONValue.object(fields.map { .init($0, $1) } + [.init("changed", .boolean(isReal))])
         try context.show(Sentence("\(isReal ? verb.past : "would \(verb.present)") \(object)", document), as: format)
         if !isReal, format == .table { for line in consequences { try context.console.print(line.printable) } }
     }

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Text
 import Transport
 
 struct PortalGroup: ParsableCommand {
@@ -99,7 +100,7 @@ struct PortalRegister: ParsableCommand, ToolCommand {
         try await portal.perform(
             PortalCall(
                 .post, "accounts",
-                body: ["name": .text(name ?? email), "email": .text(email), "password": .text(password)]))
+                body: ["name": .string(name ?? email), "email": .string(email), "password": .string(password)]))
         try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
@@ -127,7 +128,7 @@ struct PortalToken: ParsableCommand, ToolCommand {
         let portal = try options.portal(in: context)
         let (email, password) = try options.credentials(in: context)
         let token = try await portal.newToken(email, password, label: label, expires: expires)
-        try context.show(Sentence(token, ["token": .text(token)]), as: outputOptions.output)
+        try context.show(Sentence(token, ["token": .string(token)]), as: outputOptions.output)
     }
 }
 
@@ -141,7 +142,7 @@ extension PortalSession {
             PortalCall(
                 .post, "tokens",
                 body: [
-                    "email": .text(email), "password": .text(password), "label": .text(label),
+                    "email": .string(email), "password": .string(password), "label": .string(label),
                     "expires": .optional(expires),
                 ]))
         return answer.token
@@ -165,7 +166,7 @@ extension PortalSession {
         try context.show(
             Sentence(
                 "logged in at \(url) as \(email), with profile \(name)",
-                ["portal": .text(url), "email": .text(email), "profile": .text(name)]), as: output.output)
+                ["portal": .string(url), "email": .string(email), "profile": .string(name)]), as: output.output)
     }
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 /// A topic in one of the portal's environments.
 struct PortalTopicArgument: ParsableArguments {
@@ -10,7 +11,7 @@ struct PortalTopicArgument: ParsableArguments {
     @OptionGroup var environment: EnvironmentOptions
 
     /// - Parameter steps: The path below the topic.
-    func call(_ method: PortalCall.Method, _ steps: String..., body: Document? = nil) -> PortalCall {
+    func call(_ method: PortalCall.Method, _ steps: String..., body: JSONValue? = nil) -> PortalCall {
         PortalCall(method, ["topics", name] + steps, query: [("environment", environment.environment)], body: body)
     }
 }

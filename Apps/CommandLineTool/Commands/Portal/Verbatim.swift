@@ -8,11 +8,11 @@ import Text
 @dynamicMemberLookup
 struct Verbatim<Value: Decodable>: Decodable {
     let value: Value
-    let document: Document
+    let document: JSONValue
 
     init(from decoder: any Decoder) throws {
         value = try Value(from: decoder)
-        document = try Document(from: decoder)
+        document = try SortedJSON(from: decoder).value
     }
 
     subscript<Member>(dynamicMember member: KeyPath<Value, Member>) -> Member { value[keyPath: member] }
@@ -41,7 +41,7 @@ struct Listing<Row: TableRow>: Report {
     /// What people are told instead of an empty table.
     let whenEmpty: String
 
-    var document: Document { .fields([.init(name, .list(rows.map(\.document)))]) }
+    var document: JSONValue { .object([.init(name, .array(rows.map(\.document)))]) }
 
     func lines(on terminal: Terminal) -> [String] {
         rows.isEmpty ? [whenEmpty] : rows.map(\.value).lines(on: terminal)
@@ -87,24 +87,27 @@ extension Cell {
     }
 }
 
-extension Document: Decodable {
-    /// Fields are sorted by name, since a decoder does not keep their order.
-    package init(from decoder: any Decoder) throws {
+/// Any JSON, with members sorted by name, since a decoder does not keep their order.
+private struct SortedJSON: Decodable {
+    let value: JSONValue
+
+    init(from decoder: any Decoder) throws {
         let json = try decoder.singleValueContainer()
         if json.decodeNil() {
-            self = .null
+            value = .null
         } else if let text = try? json.decode(String.self) {
-            self = .text(text)
+            value = .string(text)
         } else if let integer = try? json.decode(Int64.self) {
-            self = .integer(integer)
+            value = .integer(integer)
         } else if let number = try? json.decode(Double.self) {
-            self = .number(number)
+            value = .double(number)
         } else if let flag = try? json.decode(Bool.self) {
-            self = .bool(flag)
-        } else if let list = try? json.decode([Document].self) {
-            self = .list(list)
+            value = .boolean(flag)
+        } else if let elements = try? json.decode([SortedJSON].self) {
+            value = .array(elements.map(\.value))
         } else {
-            self = .fields(try json.decode([String: Document].self).sorted { $0.key < $1.key }.map(Field.init))
+            let members = try json.decode([String: SortedJSON].self).sorted { $0.key < $1.key }
+            value = .object(members.map { JSONMember($0.key, $0.value.value) })
         }
     }
 }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct QuotaSet: ParsableCommand, NodeCommand {
@@ -138,10 +139,10 @@ private struct QuotaChangeReport: Report {
     let changes: [(name: QuotaName, limit: Double?)]
     let validateOnly: Bool
 
-    var document: Document {
-        .fields(
-            [.init("entity", entity.document), .init("changed", .bool(!validateOnly))]
-                + changes.map { .init($0.name.rawValue, $0.limit.map { .number($0) } ?? .null) })
+    var document: JSONValue {
+        .object(
+            [.init("entity", entity.document), .init("changed", .boolean(!validateOnly))]
+                + changes.map { .init($0.name.rawValue, $0.limit.map { .double($0) } ?? .null) })
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct QuotaCommand: ParsableCommand {
@@ -59,8 +60,8 @@ extension [Admin.QuotaEntityPart] {
         map { part in part.name.map { "\(part.type) \($0)" } ?? "any \(part.type)" }.joined(separator: ", ")
     }
 
-    var document: Document {
-        .list(map { ["type": .text($0.type), "name": .optional($0.name)] })
+    var document: JSONValue {
+        .array(map { ["type": .string($0.type), "name": .optional($0.name)] })
     }
 }
 

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct QuotaList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -29,13 +30,13 @@ struct QuotaList: ParsableCommand, NodeCommand {
 struct QuotaListReport: Report {
     let quotas: [Admin.QuotaInfo]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "quotas": .list(
+            "quotas": .array(
                 quotas.map { quota in
-                    .fields(
+                    .object(
                         [.init("entity", quota.entity.document)]
-                            + quota.limits.map { .init($0.key, $0.limit.map { .number($0) } ?? .null) }
+                            + quota.limits.map { .init($0.key, $0.limit.map { .double($0) } ?? .null) }
                             + quota.usedFields)
                 })
         ]
@@ -60,8 +61,8 @@ struct QuotaListReport: Report {
 
 extension Admin.QuotaInfo {
     /// The field `used`, which only tenants have.
-    fileprivate var usedFields: [Document.Field] {
-        let used = limits.compactMap { limit in limit.used.map { Document.Field(limit.key, .number($0)) } }
-        return used.isEmpty ? [] : [.init("used", .fields(used))]
+    fileprivate var usedFields: [JSONMember] {
+        let used = limits.compactMap { limit in limit.used.map { JSONMember(limit.key, .double($0)) } }
+        return used.isEmpty ? [] : [.init("used", .object(used))]
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct RequestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -41,7 +42,7 @@ struct RequestList: ParsableCommand, PortalCommand {
 private struct RequestListReport: Report {
     let requests: [PortalRequest]
 
-    var document: Document { ["requests": .list(requests.map(\.document))] }
+    var document: JSONValue { ["requests": .array(requests.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !requests.isEmpty else { return ["no requests"] }
@@ -63,13 +64,13 @@ extension PortalRequest {
         return "\(application) \(operation)s \(topic)" + (expires.map { " until \($0)" } ?? "")
     }
 
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "id": .text(id), "environment": .text(environment), "state": .text(state), "topic": .text(topic),
+            "id": .string(id), "environment": .string(environment), "state": .string(state), "topic": .string(topic),
             "application": .optional(application),
-            "operation": .optional(operation), "expires": .optional(expires), "violations": .texts(violations ?? []),
-            "tenant": .text(tenant), "purpose": .text(purpose), "createdBy": .text(createdBy),
-            "createdAt": .text(createdAt), "awaitsMe": .bool(awaitsMe), "decidedBy": .optional(decidedBy),
+            "operation": .optional(operation), "expires": .optional(expires), "violations": .strings(violations ?? []),
+            "tenant": .string(tenant), "purpose": .string(purpose), "createdBy": .string(createdBy),
+            "createdAt": .string(createdAt), "awaitsMe": .boolean(awaitsMe), "decidedBy": .optional(decidedBy),
             "decidedAt": .optional(decidedAt), "reason": .optional(reason),
         ]
     }
@@ -124,7 +125,7 @@ extension PortalCall {
         PortalCall(
             .post, "topics", topic, "access", query: ["environment": environment],
             body: [
-                "application": .text(application), "operation": .text(operation), "purpose": .text(purpose),
+                "application": .string(application), "operation": .string(operation), "purpose": .string(purpose),
                 "expires": .optional(expires),
             ])
     }
@@ -133,8 +134,8 @@ extension PortalCall {
 private struct RequestStateReport: Report {
     let requests: [PortalRequestState]
 
-    var document: Document {
-        ["requests": .list(requests.map { ["request": .text($0.request), "state": .text($0.state)] })]
+    var document: JSONValue {
+        ["requests": .array(requests.map { ["request": .string($0.request), "state": .string($0.state)] })]
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct RetireCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -91,7 +92,7 @@ struct RetireStart: ParsableCommand, RetirementChange {
 
     func change(after history: [PortalRetirement]) throws -> PortalChange {
         if history.contains(where: \.isUnderWay) { throw Failure("\(topic.name) is being retired already") }
-        let schedule: Document = [
+        let schedule: JSONValue = [
             "askedSeconds": .optional(asked?.count), "readOnlySeconds": .optional(readOnly?.count),
             "hiddenSeconds": .optional(hidden?.count), "archiveSeconds": .optional(archive?.count),
         ]

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 struct PortalRetirement: TableRow {
     /// The steps before the deletion, in their order.
     static let steps = ["asked", "read-only", "hidden", "archiving"]
@@ -65,6 +67,6 @@ extension RetirementChange {
     ) -> PortalChange {
         PortalChange(
             verb: verb, object: object, consequences: warning.map { [$0] } ?? [], call: call,
-            fields: ["topic": .text(topic.name)])
+            fields: ["topic": .string(topic.name)])
     }
 }

@@ -2,6 +2,7 @@
 
 import RegistryClient
 import SchemaRegistry
+import Text
 
 /// A schema with the name of its file or version.
 struct NamedSchema {
@@ -20,10 +21,10 @@ struct DiffReport: Report {
         hunks = SchemaDiff(from: old.schema.readableText, to: new.schema.readableText).hunks()
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "old": .text(old), "new": .text(new), "hasChanges": .bool(!hunks.isEmpty),
-            "lines": .texts(hunks.flatMap { [$0.header] + $0.lines.map(\.markedText) }),
+            "old": .string(old), "new": .string(new), "hasChanges": .boolean(!hunks.isEmpty),
+            "lines": .strings(hunks.flatMap { [$0.header] + $0.lines.map(\.markedText) }),
         ]
     }
 
@@ -86,18 +87,19 @@ struct CompatibilityReport: Report {
         if isCompatible { reasons = [] } else if reasons.isEmpty { messages = verdict.messages }
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "schema": .text(name), "level": .text(level.rawValue), "isCompatible": .bool(isCompatible),
-            "comparedWith": .texts(compared),
-            "reasons": .list(
+            "schema": .string(name), "level": .string(level.rawValue), "isCompatible": .boolean(isCompatible),
+            "comparedWith": .strings(compared),
+            "reasons": .array(
                 reasons.map {
                     [
-                        "reader": .text($0.reader), "writer": .text($0.writer), "kind": .text($0.incompatibility.kind),
-                        "path": .text($0.incompatibility.path), "message": .text($0.incompatibility.message),
+                        "reader": .string($0.reader), "writer": .string($0.writer),
+                        "kind": .string($0.incompatibility.kind),
+                        "path": .string($0.incompatibility.path), "message": .string($0.incompatibility.message),
                     ]
                 }),
-            "registryMessages": .texts(messages), "diff": diff?.document ?? .null,
+            "registryMessages": .strings(messages), "diff": diff?.document ?? .null,
         ]
     }
 

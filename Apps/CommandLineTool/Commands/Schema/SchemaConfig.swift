@@ -56,9 +56,9 @@ struct SchemaConfig: ParsableCommand, RegistryCommand {
         others.level = nil
         if others != SubjectConfig() { text += ", and \(others.json.text)" }
         if isChange, validateOnly { text += reset ? "; would reset it" : "; would set \(changes.json.text)" }
-        let document: Document = [
-            "subject": .text(subject.rawValue), "level": .text(level), "isInherited": .bool(own == nil),
-            "config": Document(config.json), "changed": .bool(isChange && !validateOnly),
+        let document: JSONValue = [
+            "subject": .string(subject.rawValue), "level": .string(level), "isInherited": .boolean(own == nil),
+            "config": config.json, "changed": .boolean(isChange && !validateOnly),
         ]
         try context.show(Sentence(text, document), as: outputOptions.output)
     }

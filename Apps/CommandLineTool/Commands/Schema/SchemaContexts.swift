@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaContexts: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -43,14 +44,14 @@ private struct ContextsReport: Report {
 
     let rows: [Row]
 
-    var document: Document {
-        let items = rows.map { row -> Document in
+    var document: JSONValue {
+        let items = rows.map { row -> JSONValue in
             [
-                "name": .text(row.name.rawValue), "subjectCount": .integer(row.subjectCount),
-                "level": .text(row.level.rawValue), "mode": .text(row.mode.rawValue),
+                "name": .string(row.name.rawValue), "subjectCount": .integer(row.subjectCount),
+                "level": .string(row.level.rawValue), "mode": .string(row.mode.rawValue),
             ]
         }
-        return ["contexts": .list(items)]
+        return ["contexts": .array(items)]
     }
 
     func lines(on terminal: Terminal) -> [String] {

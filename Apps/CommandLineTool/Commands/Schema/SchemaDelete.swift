@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaDelete: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -46,9 +47,9 @@ struct SchemaDelete: ParsableCommand, RegistryCommand {
             if versions.contains(where: { !$0.isDeleted }) { try await client.delete(subject, version: number) }
             if permanent { try await client.delete(subject, version: number, permanently: true) }
         }
-        let document: Document = [
-            "subject": .text(subject.rawValue), "versions": .list(versions.map { .integer($0.number) }),
-            "isPermanent": .bool(permanent), "deleted": .bool(!confirmation.validateOnly),
+        let document: JSONValue = [
+            "subject": .string(subject.rawValue), "versions": .array(versions.map { .integer($0.number) }),
+            "isPermanent": .boolean(permanent), "deleted": .boolean(!confirmation.validateOnly),
         ]
         try context.show(
             Sentence("\(confirmation.validateOnly ? "would \(verb)" : "\(verb)d") \(what)", document),

@@ -23,7 +23,7 @@ struct SchemaExport: ParsableCommand, RegistryCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ registry: RegistrySession, in context: CommandEnvironment) async throws {
-        let document = Document(try await registry.dump(in: context).json)
+        let document = try await registry.dump(in: context).json
         try context.show(Sentence("", document), as: outputOptions.output == .yaml ? .yaml : .json)
     }
 }

@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaGet: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -63,13 +64,14 @@ private struct SchemaReport: Report {
     let id: SchemaID
     let definition: SchemaDefinition
 
-    var document: Document {
+    var document: JSONValue {
         [
             "subject": .optional(key?.subject.rawValue), "version": key.map { .integer($0.number) } ?? .null,
-            "id": .integer(id.rawValue), "guid": .text("\(definition.guid)"), "type": .text(definition.format.rawValue),
-            "references": .list(definition.references.map { Document($0.json) }),
-            "metadata": Document(definition.metadata.json), "ruleSet": Document(definition.ruleSet.json),
-            "schema": .text(definition.text),
+            "id": .integer(id.rawValue), "guid": .string("\(definition.guid)"),
+            "type": .string(definition.format.rawValue),
+            "references": .array(definition.references.map { $0.json }),
+            "metadata": definition.metadata.json, "ruleSet": definition.ruleSet.json,
+            "schema": .string(definition.text),
         ]
     }
 

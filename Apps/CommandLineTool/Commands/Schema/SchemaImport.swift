@@ -135,19 +135,19 @@ private struct ImportReport: Report {
     let plan: ImportPlan
     let isApplied: Bool
 
-    var document: Document {
+    var document: JSONValue {
         [
             "addedVersionCount": .integer(plan.additions.count), "presentVersionCount": .integer(plan.presentCount),
             "deletedVersionCount": .integer(plan.deletions.count), "configCount": .integer(plan.configs.count),
             "modeCount": .integer(plan.modes.count),
-            "conflicts": .list(
+            "conflicts": .array(
                 plan.conflicts.map {
                     [
-                        "subject": .text($0.key.subject.rawValue), "version": .integer($0.key.number),
-                        "reason": .text($0.reason),
+                        "subject": .string($0.key.subject.rawValue), "version": .integer($0.key.number),
+                        "reason": .string($0.reason),
                     ]
                 }),
-            "imported": .bool(isApplied),
+            "imported": .boolean(isApplied),
         ]
     }
 

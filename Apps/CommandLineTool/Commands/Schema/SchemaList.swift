@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaList: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -41,16 +42,16 @@ struct SchemaList: ParsableCommand, RegistryCommand {
 private struct VersionsReport: Report {
     let versions: [SchemaVersion]
 
-    var document: Document {
-        let items = versions.map { version -> Document in
+    var document: JSONValue {
+        let items = versions.map { version -> JSONValue in
             [
-                "subject": .text(version.subject.rawValue), "version": .integer(version.number),
-                "id": .integer(version.id.rawValue), "type": .text(version.definition.format.rawValue),
-                "references": .list(version.definition.references.map { Document($0.json) }),
-                "isDeleted": .bool(version.isDeleted), "registeredAt": .time(version.timestamp),
+                "subject": .string(version.subject.rawValue), "version": .integer(version.number),
+                "id": .integer(version.id.rawValue), "type": .string(version.definition.format.rawValue),
+                "references": .array(version.definition.references.map { $0.json }),
+                "isDeleted": .boolean(version.isDeleted), "registeredAt": .time(version.timestamp),
             ]
         }
-        return ["schemas": .list(items)]
+        return ["schemas": .array(items)]
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaMode: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -46,9 +47,10 @@ struct SchemaMode: ParsableCommand, RegistryCommand {
         let (current, own) = (try await client.mode(of: subject), try await client.ownMode(of: subject))
         var text = "\(subject.title) is in mode \(current.rawValue)\(own == nil ? ", inherited" : "")"
         if isChange, validateOnly { text += mode.map { "; would set \($0.value.rawValue)" } ?? "; would reset it" }
-        let document: Document = [
-            "subject": .text(subject.rawValue), "mode": .text(current.rawValue), "isInherited": .bool(own == nil),
-            "changed": .bool(isChange && !validateOnly),
+        let document: JSONValue = [
+            "subject": .string(subject.rawValue), "mode": .string(current.rawValue),
+            "isInherited": .boolean(own == nil),
+            "changed": .boolean(isChange && !validateOnly),
         ]
         try context.show(Sentence(text, document), as: outputOptions.output)
     }

@@ -4,6 +4,7 @@ import ArgumentParser
 import Primitives
 import RegistryClient
 import SchemaRegistry
+import Text
 
 struct SchemaRegister: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -60,10 +61,10 @@ struct SchemaRegister: ParsableCommand, RegistryCommand {
             ? "\(proposal.file.name) is registered already, as \(name)"
             : validateOnly
                 ? "would register \(proposal.file.name) in \(name)" : "registered \(proposal.file.name) as \(name)"
-        let document: Document = [
-            "subject": .text(subject.rawValue), "version": number.map { .integer($0) } ?? .null,
-            "id": id.map { .integer($0.rawValue) } ?? .null, "type": .text(proposal.file.format.rawValue),
-            "isNew": .bool(isNew), "registered": .bool(isNew && !validateOnly),
+        let document: JSONValue = [
+            "subject": .string(subject.rawValue), "version": number.map { .integer($0) } ?? .null,
+            "id": id.map { .integer($0.rawValue) } ?? .null, "type": .string(proposal.file.format.rawValue),
+            "isNew": .boolean(isNew), "registered": .boolean(isNew && !validateOnly),
         ]
         try context.show(Sentence(text, document), as: outputOptions.output)
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct TenantCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -43,10 +44,10 @@ private struct TenantListReport: Report {
     /// The account's role in each tenant.
     let roles: [String: String]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "tenants": .list(
-                tenants.map { .fields($0.fields + [.init("role", .optional(roles[$0.name]))]) })
+            "tenants": .array(
+                tenants.map { .object($0.fields + [.init("role", .optional(roles[$0.name]))]) })
         ]
     }
 
@@ -63,10 +64,10 @@ private struct TenantListReport: Report {
 }
 
 extension PortalTenant {
-    var fields: [Document.Field] {
+    var fields: [JSONMember] {
         [
-            .init("name", .text(name)), .init("contact", .text(contact)), .init("costCentre", .text(costCentre)),
-            .init("createdBy", .text(createdBy)),
+            .init("name", .string(name)), .init("contact", .string(contact)), .init("costCentre", .string(costCentre)),
+            .init("createdBy", .string(createdBy)),
         ]
     }
 }
@@ -79,9 +80,9 @@ struct TenantFactOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Where its costs go.", valueName: "text"))
     var costCentre: String?
 
-    var fields: [Document.Field] {
+    var fields: [JSONMember] {
         [("contact", contact), ("costCentre", costCentre)].compactMap { name, value in
-            value.map { .init(name, .text($0)) }
+            value.map { .init(name, .string($0)) }
         }
     }
 }
@@ -105,9 +106,9 @@ struct TenantCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant: PortalTenant = try await portal.call(
-            PortalCall(.post, "tenants", body: .fields([.init("name", .text(name))] + facts.fields)))
+            PortalCall(.post, "tenants", body: .object([.init("name", .string(name))] + facts.fields)))
         try context.show(
-            Sentence("created tenant \(name)", .fields(tenant.fields + [.init("created", true)])),
+            Sentence("created tenant \(name)", .object(tenant.fields + [.init("created", true)])),
             as: outputOptions.output)
     }
 }
@@ -134,9 +135,9 @@ struct TenantAlter: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant: PortalTenant = try await portal.call(
-            PortalCall(.patch, "tenants", name, body: .fields(facts.fields)))
+            PortalCall(.patch, "tenants", name, body: .object(facts.fields)))
         try context.show(
-            Sentence("changed tenant \(name)", .fields(tenant.fields + [.init("changed", true)])),
+            Sentence("changed tenant \(name)", .object(tenant.fields + [.init("changed", true)])),
             as: outputOptions.output)
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct TenantDescribe: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -33,11 +34,12 @@ private struct TenantReport: Report {
     let applications: [PortalApplication]
     let topics: [PortalTopic]
 
-    var document: Document {
-        .fields(
+    var document: JSONValue {
+        .object(
             tenant.fields + [
-                .init("members", .list(members.map(\.document))),
-                .init("applications", .texts(applications.map(\.name))), .init("topics", .texts(topics.map(\.name))),
+                .init("members", .array(members.map(\.document))),
+                .init("applications", .strings(applications.map(\.name))),
+                .init("topics", .strings(topics.map(\.name))),
             ])
     }
 
@@ -59,7 +61,7 @@ private struct TenantReport: Report {
 }
 
 extension PortalMember {
-    var document: Document { ["email": .text(email), "role": .text(role)] }
+    var document: JSONValue { ["email": .string(email), "role": .string(role)] }
 }
 
 struct TenantMembers: ParsableCommand, PortalCommand {
@@ -91,7 +93,7 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         for member in set {
             try await portal.perform(
-                PortalCall(.put, "tenants", name, "members", member.key, body: ["role": .text(member.value)]))
+                PortalCall(.put, "tenants", name, "members", member.key, body: ["role": .string(member.value)]))
         }
         for email in remove { try await portal.perform(PortalCall(.delete, "tenants", name, "members", email)) }
         let members: [PortalMember] = try await portal.list("tenants", name, "members")
@@ -102,7 +104,7 @@ struct TenantMembers: ParsableCommand, PortalCommand {
 private struct MemberListReport: Report {
     let members: [PortalMember]
 
-    var document: Document { ["members": .list(members.map(\.document))] }
+    var document: JSONValue { ["members": .array(members.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("MEMBER"), .text("ROLE")])

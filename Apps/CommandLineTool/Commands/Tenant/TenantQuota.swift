@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Text
 
 struct TenantQuota: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -38,7 +39,7 @@ struct TenantQuota: ParsableCommand, PortalCommand {
             var quota = report.quota ?? [:]
             for (member, change) in changes { quota[member.name] = change?.limit }
             report.quota = quota
-            let body = Document.fields(quota.sorted { $0.key < $1.key }.map { .init($0.key, .integer($0.value)) })
+            let body = JSONValue.object(quota.sorted { $0.key < $1.key }.map { .init($0.key, .integer($0.value)) })
             try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: body))
         }
         try context.show(report, as: outputOptions.output)
@@ -67,10 +68,10 @@ private struct TenantQuotaReport: Report, Decodable {
     var quota: [String: Int64]?
     let slowedToBytesPerSecond: Int64?
 
-    var document: Document {
+    var document: JSONValue {
         let numbers =
             Self.members.map { ($0.name, quota?[$0.name]) } + [("slowedToBytesPerSecond", slowedToBytesPerSecond)]
-        return .fields([.init("name", .text(name))] + numbers.map { .init($0, $1.map { .integer($0) } ?? .null) })
+        return .object([.init("name", .string(name))] + numbers.map { .init($0, $1.map { .integer($0) } ?? .null) })
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -2,6 +2,8 @@
 
 import MyelinClient
 import Primitives
+import Text
+import ToolRecords
 import WireProtocol
 
 /// What `topic produce` stored, and what it did not.
@@ -39,11 +41,11 @@ struct ProduceReport: Report {
         return [first.printable] + (places.isEmpty ? [] : ["offsets by partition  " + places.joined(separator: ", ")])
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "topic": .text(topic), "recordCount": .integer(tally.recordCount), "byteCount": .integer(tally.byteCount),
+            "topic": .string(topic), "recordCount": .integer(tally.recordCount), "byteCount": .integer(tally.byteCount),
             "elapsedNanoseconds": .integer(elapsed),
-            "partitions": .list(
+            "partitions": .array(
                 tally.spans.map {
                     [
                         "partition": .integer($0.partition.rawValue), "firstOffset": .integer($0.first.rawValue),
@@ -52,10 +54,10 @@ struct ProduceReport: Report {
                 }),
             "blankLineCount": .integer(blankLineCount), "lastLine": .integer(lastLine),
             "failedRecordCount": .integer(shortfall.recordCount),
-            "failedLines": .list(
+            "failedLines": .array(
                 shortfall.lines.map { ["first": .integer($0.lowerBound), "last": .integer($0.upperBound)] }),
-            "invalidLines": .list(
-                shortfall.invalidLines.map { ["line": .integer($0.line), "reason": .text($0.reason)] }),
+            "invalidLines": .array(
+                shortfall.invalidLines.map { ["line": .integer($0.line), "reason": .string($0.reason)] }),
             "error": .error(cause.map { RPCError(describing: $0) }),
         ]
     }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct TopicAlter: ParsableCommand, NodeCommand {
@@ -52,7 +53,7 @@ struct TopicAlter: ParsableCommand, NodeCommand {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
             line: { "\(validateOnly ? "would change" : "changed") topic \($0.name): \(summary)" },
-            fields: { $0.fields + [.init("changed", .bool($0.error == nil && !validateOnly))] })
+            fields: { $0.fields + [.init("changed", .boolean($0.error == nil && !validateOnly))] })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .topic($0.name) }
     }
 }

@@ -7,6 +7,7 @@ import Foundation
 import MyelinClient
 import Primitives
 import SchemaRegistry
+import ToolRecords
 
 struct TopicConsume: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -92,14 +93,11 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let decoder =
-            raw
-            ? nil
-            : RecordDecoder(
-                try registryOptions.session(node, in: context), in: ContextName(schemaContext),
-                console: context.console)
+        let registry = raw ? nil : try registryOptions.session(node, in: context)
         let printer = RecordPrinter(
-            format: try recordFormat, output: outputOptions.output, decoder: decoder, context: context)
+            try form(on: context.terminal),
+            decoder: registry?.decoder(in: ContextName(schemaContext), console: context.console),
+            console: context.console)
         let chosen = try choose(from: await node.describe(topic))
         do {
             try await node.withClient { client in
@@ -132,19 +130,25 @@ struct TopicConsume: ParsableCommand, NodeCommand {
         var left = max ?? .max
         while await !consumer.hasReachedEnd {
             let records = try await consumer.poll()
-            for found in records {
-                try await printer.print(
-                    FoundRecord(topic: topic, partition: found.partition.partition, record: found.record))
-                left -= 1
-                if left == 0 { return try console.flush() }
-            }
+            let wanted = records.prefix(Int(left))
+            try await printer.print(wanted)
             try console.flush()
+            left -= Int64(wanted.count)
+            if left == 0 { return }
             // One answer has records of one partition.
             if let last = records.last { places[last.partition] = last.offset + 1 }
             let added = additions.removeAdded()
             guard !added.isEmpty else { continue }
             places.merge(added) { known, _ in known }
             await consumer.assign(places)
+        }
+    }
+
+    private func form(on terminal: Terminal) throws -> RecordPrinter.Form {
+        switch outputOptions.output {
+        case .table: .text(try recordFormat, isSafe: terminal.isOutputTerminal)
+        case .json: .json
+        case .yaml: .yaml
         }
     }
 
@@ -173,23 +177,5 @@ struct TopicConsume: ParsableCommand, NodeCommand {
                 advice: ["It has \(Units.count(Int64(all.count), "partition")), counted from 0."])
         }
         return chosen.map { TopicPartition(topic: topic.name, partition: $0) }
-    }
-}
-
-/// Writes records in the form that was asked for.
-private struct RecordPrinter {
-    let format: RecordFormat
-    let output: OutputFormat
-    let decoder: RecordDecoder?
-    let context: CommandEnvironment
-
-    func print(_ stored: FoundRecord) async throws {
-        let found = try await decoder?.decode(stored) ?? stored
-        switch output {
-        case .table:
-            try context.console.write(format.bytes(of: found, isSafe: context.terminal.isOutputTerminal))
-        case .json: try context.console.print(found.document.jsonLine)
-        case .yaml: try context.console.write(Array("---\n".utf8) + Array(found.document.yaml().utf8))
-        }
     }
 }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct TopicCreate: ParsableCommand, NodeCommand {
@@ -67,7 +68,9 @@ struct TopicCreate: ParsableCommand, NodeCommand {
             outcomes: outcomes, listName: "topics",
             line: { existing.contains($0.name) ? "topic \($0.name) exists already" : $0.line(created: !validateOnly) },
             fields: {
-                $0.fields + [.init("created", .bool($0.error == nil && !validateOnly && !existing.contains($0.name)))]
+                $0.fields + [
+                    .init("created", .boolean($0.error == nil && !validateOnly && !existing.contains($0.name)))
+                ]
             }
         )
         try await node.show(outcomes, report, as: outputOptions.output, in: context) {
@@ -87,9 +90,9 @@ extension Admin.TopicOutcome {
         return created ? "created topic \(name) with \(size)" : "would create topic \(name) with \(size)"
     }
 
-    var fields: [Document.Field] {
+    var fields: [JSONMember] {
         [
-            .init("name", .text(name)), .init("topicId", .topicID(topicID)),
+            .init("name", .string(name)), .init("topicId", .topicID(topicID)),
             .init("partitionCount", .integer(partitionCount)),
             .init("replicationFactor", .integer(replicationFactor)), .init("configs", .settings(configs)),
         ]

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct TopicDelete: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -42,7 +43,7 @@ struct TopicDelete: ParsableCommand, NodeCommand {
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",
             line: { "\(confirmation.validateOnly ? "would delete" : "deleted") \(losses[$0.name] ?? $0.name)" },
-            fields: { $0.fields + [.init("deleted", .bool($0.error == nil && !confirmation.validateOnly))] })
+            fields: { $0.fields + [.init("deleted", .boolean($0.error == nil && !confirmation.validateOnly))] })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .topic($0.name) }
     }
 }

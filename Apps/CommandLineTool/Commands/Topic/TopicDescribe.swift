@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 
 struct TopicDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -43,7 +44,7 @@ struct TopicDescriptionReport: Report {
     let topics: [Admin.TopicDescription]
     let showsAllConfigs: Bool
 
-    var document: Document { ["topics": .list(topics.map(\.document))] }
+    var document: JSONValue { ["topics": .array(topics.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         topics.succeeded.enumerated().flatMap { index, topic in
@@ -94,15 +95,15 @@ struct ConfigTable {
 extension Admin.ConfigEntry {
     var shownValue: String { isSensitive ? "(hidden)" : value ?? "-" }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "name": .text(name), "value": .optional(value), "origin": .text("\(origin)"),
-            "defaultValue": .optional(defaultValue), "isSensitive": .bool(isSensitive),
-            "isReadOnly": .bool(isReadOnly), "type": .text(type), "documentation": .text(documentation),
-            "validValues": .texts(validValues),
-            "synonyms": .list(
+            "name": .string(name), "value": .optional(value), "origin": .string("\(origin)"),
+            "defaultValue": .optional(defaultValue), "isSensitive": .boolean(isSensitive),
+            "isReadOnly": .boolean(isReadOnly), "type": .string(type), "documentation": .string(documentation),
+            "validValues": .strings(validValues),
+            "synonyms": .array(
                 synonyms.map {
-                    ["name": .text($0.name), "value": .optional($0.value), "origin": .text("\($0.origin)")]
+                    ["name": .string($0.name), "value": .optional($0.value), "origin": .string("\($0.origin)")]
                 }),
         ]
     }
@@ -128,11 +129,11 @@ extension Admin.ConfigOrigin {
 }
 
 extension Admin.TopicDescription {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "name": .text(name), "topicId": .topicID(topicID), "isInternal": .bool(isInternal),
-            "replicationFactor": .integer(replicationFactor), "partitions": .list(partitions.map(\.document)),
-            "configs": .list(configs.map(\.document)), "error": .error(error),
+            "name": .string(name), "topicId": .topicID(topicID), "isInternal": .boolean(isInternal),
+            "replicationFactor": .integer(replicationFactor), "partitions": .array(partitions.map(\.document)),
+            "configs": .array(configs.map(\.document)), "error": .error(error),
         ]
     }
 }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 import WireProtocol
 
 struct TopicList: ParsableCommand, NodeCommand {
@@ -62,7 +63,7 @@ enum TopicOrder: String, CaseIterable, ExpressibleByArgument {
 struct TopicListReport: Report {
     let topics: [Admin.TopicSummary]
 
-    var document: Document { ["topics": .list(topics.map(\.document))] }
+    var document: JSONValue { ["topics": .array(topics.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !topics.isEmpty else { return ["no topics"] }
@@ -87,13 +88,13 @@ extension Admin.TopicSummary {
     /// Whether all leaders have said what they have.
     var isCounted: Bool { recordCount >= 0 }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "name": .text(name), "topicId": .topicID(topicID), "isInternal": .bool(isInternal),
+            "name": .string(name), "topicId": .topicID(topicID), "isInternal": .boolean(isInternal),
             "partitionCount": .integer(partitionCount), "replicationFactor": .integer(replicationFactor),
             "recordCount": isCounted ? .integer(recordCount) : .null,
             "byteCount": isCounted ? .integer(byteCount) : .null,
-            "cleanupPolicy": .text(cleanupPolicy),
+            "cleanupPolicy": .string(cleanupPolicy),
             "underReplicatedPartitionCount": .integer(underReplicatedPartitionCount),
         ]
     }

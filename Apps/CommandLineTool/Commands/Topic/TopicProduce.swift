@@ -6,6 +6,7 @@ import ArgumentParser
 import MyelinClient
 import Primitives
 import RecordBatch
+import ToolRecords
 
 struct TopicProduce: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -119,13 +120,13 @@ struct TopicProduce: ParsableCommand, NodeCommand {
             rule, to: topic, partition, isRaw: raw, isFile: input?.byteCount != nil || !encoder.isEmpty,
             console: console)
         var isAtEnd = false
-        let (tally, failure) = try await RecordSender.attempt(node, settings) { sender in
+        let (tally, failure) = try await node.attemptSending(with: settings) { sender in
             if let expectEnd, let partition {
                 var records = values(to: partition)
                 var room = settings.bufferByteCountMax
                 if let input {
                     try await read(input, with: &reader, sender, progress) { next in
-                        room -= next.reduce(0) { $0 + ($1.record.key?.count ?? 0) + ($1.record.value?.count ?? 0) }
+                        room -= next.byteCount
                         guard room > 0 else { throw Failure("the input is too large for one batch") }
                         records += next
                     }

@@ -6,6 +6,7 @@ import ArgumentParser
 import Foundation
 import MyelinClient
 import Primitives
+import Text
 import WireProtocol
 
 struct TopicTrim: ParsableCommand, NodeCommand {
@@ -97,10 +98,10 @@ struct TopicTrim: ParsableCommand, NodeCommand {
             },
             fields: {
                 [
-                    .init("topic", .text($0.topic)), .init("partition", .integer($0.partition.rawValue)),
+                    .init("topic", .string($0.topic)), .init("partition", .integer($0.partition.rawValue)),
                     .init("previousLogStartOffset", .integer($0.previousLogStartOffset.rawValue)),
                     .init("logStartOffset", .integer($0.logStartOffset.rawValue)),
-                    .init("trimmed", .bool($0.error == nil && !confirmation.validateOnly)),
+                    .init("trimmed", .boolean($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) {

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Text
 
 struct TransactionAbort: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
@@ -46,8 +47,8 @@ struct TransactionAbort: ParsableCommand, NodeCommand {
             outcomes: outcomes, listName: "transactions", line: { "\(verb) the transaction of \($0.transactionalID)" },
             fields: {
                 [
-                    .init("transactionalId", .text($0.transactionalID)),
-                    .init("aborted", .bool($0.error == nil && !confirmation.validateOnly)),
+                    .init("transactionalId", .string($0.transactionalID)),
+                    .init("aborted", .boolean($0.error == nil && !confirmation.validateOnly)),
                 ]
             })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) {

@@ -37,7 +37,7 @@ struct TransactionDescribe: ParsableCommand, NodeCommand {
 struct TransactionDescriptionReport: Report {
     let transactions: [Admin.TransactionDescription]
 
-    var document: Document { ["transactions": .list(transactions.map(\.document))] }
+    var document: JSONValue { ["transactions": .array(transactions.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         transactions.succeeded.enumerated().flatMap { index, transaction in

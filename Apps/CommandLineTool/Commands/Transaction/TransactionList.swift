@@ -44,7 +44,7 @@ struct TransactionList: ParsableCommand, NodeCommand {
 struct TransactionListReport: Report {
     let transactions: [Admin.TransactionDescription]
 
-    var document: Document { ["transactions": .list(transactions.map(\.document))] }
+    var document: JSONValue { ["transactions": .array(transactions.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         guard !transactions.isEmpty else { return ["no transactional ids"] }
@@ -65,16 +65,16 @@ struct TransactionListReport: Report {
 }
 
 extension Admin.TransactionDescription {
-    var document: Document {
+    var document: JSONValue {
         [
-            "transactionalId": .text(transactionalID), "state": .text(state),
+            "transactionalId": .string(transactionalID), "state": .string(state),
             "producerId": .integer(producerID.rawValue), "producerEpoch": .integer(producerEpoch.rawValue),
             "timeoutMs": .integer(timeoutMilliseconds),
-            "startedAt": startedAt.map { .text(TimeText.format($0)) } ?? .null,
-            "updatedAt": .text(TimeText.format(updatedAt)),
-            "partitions": .list(
+            "startedAt": startedAt.map { .string(TimeText.format($0)) } ?? .null,
+            "updatedAt": .string(TimeText.format(updatedAt)),
+            "partitions": .array(
                 partitions.map {
-                    ["topic": .text($0.topic), "partitions": .list($0.partitions.map { .integer($0.rawValue) })]
+                    ["topic": .string($0.topic), "partitions": .array($0.partitions.map { .integer($0.rawValue) })]
                 }),
             "coordinatorId": .integer(coordinatorID.rawValue), "error": .error(error),
         ]

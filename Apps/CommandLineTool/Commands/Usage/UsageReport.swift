@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Text
+
 struct PortalUsage: Decodable {
     struct Item: Decodable {
         var day: String?
@@ -44,7 +46,7 @@ struct UsageReport: Report {
             storedByteHours += item.storedByteHours
         }
 
-        var fields: [Document.Field] {
+        var fields: [JSONMember] {
             [
                 ("bytesIn", bytesIn), ("bytesOut", bytesOut), ("recordsIn", recordsIn), ("recordsOut", recordsOut),
                 ("storedByteHours", storedByteHours),
@@ -92,11 +94,12 @@ struct UsageReport: Report {
         return sums.sorted { (rank($0.value), $0.key) < (rank($1.value), $1.key) }
     }
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "tenant": .text(tenant), "from": .text(costs.from), "to": .text(costs.to), "by": .text(grouping.rawValue),
-            "rows": .list(rows.map { .fields([.init("name", .text($0.key))] + $0.value.fields) }),
-            "total": .fields(total.fields), "costs": costs.document, "warnings": .texts(warnings),
+            "tenant": .string(tenant), "from": .string(costs.from), "to": .string(costs.to),
+            "by": .string(grouping.rawValue),
+            "rows": .array(rows.map { .object([.init("name", .string($0.key))] + $0.value.fields) }),
+            "total": .object(total.fields), "costs": costs.document, "warnings": .strings(warnings),
         ]
     }
 

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Text
 import WireProtocol
 
 struct RoleCommand: ParsableCommand {
@@ -55,10 +56,12 @@ struct RoleListReport: Report {
 
     let roles: [Role]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "roles": .list(
-                roles.map { ["name": .text($0.name), "users": .texts($0.users), "ruleCount": .integer($0.ruleCount)] })
+            "roles": .array(
+                roles.map {
+                    ["name": .string($0.name), "users": .strings($0.users), "ruleCount": .integer($0.ruleCount)]
+                })
         ]
     }
 
@@ -90,7 +93,7 @@ struct RoleChangeOptions: ParsableArguments {
     func report(_ verb: String, _ conditional: String) -> Sentence {
         Sentence(
             "\(validateOnly ? conditional : verb) role \(role): \(users.joined(separator: ", "))",
-            ["role": .text(role), "users": .texts(users), verb: .bool(!validateOnly)])
+            ["role": .string(role), "users": .strings(users), verb: .boolean(!validateOnly)])
     }
 }
 

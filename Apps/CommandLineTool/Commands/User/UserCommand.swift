@@ -5,6 +5,7 @@ import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
 import Primitives
+import Text
 
 struct UserCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -40,13 +41,13 @@ struct UserList: ParsableCommand, NodeCommand {
 struct UserListReport: Report {
     let users: [Admin.UserInfo]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "users": .list(
+            "users": .array(
                 users.map { user in
                     [
-                        "name": .text(user.name), "mechanisms": .texts(user.credentials.map(\.mechanism)),
-                        "roles": .texts(user.roles),
+                        "name": .string(user.name), "mechanisms": .strings(user.credentials.map(\.mechanism)),
+                        "roles": .strings(user.roles),
                     ]
                 })
         ]
@@ -105,7 +106,7 @@ struct UserRemove: ParsableCommand, NodeCommand {
         }
         let text = "\(confirmation.validateOnly ? "would remove" : "removed") \(names.joined(separator: ", "))"
         try context.show(
-            Sentence(text, ["users": .texts(names), "removed": .bool(!confirmation.validateOnly)]),
+            Sentence(text, ["users": .strings(names), "removed": .boolean(!confirmation.validateOnly)]),
             as: outputOptions.output)
         let left = try await node.client.accessRules().rules.filter { rule in
             names.contains { rule.principal == "User:\($0)" }

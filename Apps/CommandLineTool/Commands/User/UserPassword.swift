@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Text
 import WireProtocol
 
 /// Where a new password comes from.
@@ -126,10 +127,10 @@ private struct PasswordReport: Report {
     let validateOnly: Bool
     let advice: String?
 
-    var document: Document {
-        .fields(
-            [.init("name", .text(name)), .init(verb, .bool(!validateOnly))]
-                + (password.map { [.init("password", .text($0))] } ?? []))
+    var document: JSONValue {
+        .object(
+            [.init("name", .string(name)), .init(verb, .boolean(!validateOnly))]
+                + (password.map { [.init("password", .string($0))] } ?? []))
     }
 
     func lines(on terminal: Terminal) -> [String] {

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import Primitives
+import Text
 import WireProtocol
 
 struct ClusterUpgrade: ParsableCommand, NodeCommand {
@@ -162,14 +163,14 @@ struct UpgradeReport: Report {
     let steps: [RollingRestart.Step]
     let connection: ConnectionOptions
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "nodes": .list(
+            "nodes": .array(
                 nodes.map { node in
                     let step = steps.first { $0.node == node }
                     return [
-                        "role": .text(node.role.rawValue), "nodeId": .integer(node.id.rawValue),
-                        "host": .text(node.host), "restarted": .bool(step != nil),
+                        "role": .string(node.role.rawValue), "nodeId": .integer(node.id.rawValue),
+                        "host": .string(node.host), "restarted": .boolean(step != nil),
                         "elapsedMilliseconds": .optional(step.map { $0.elapsed.nanoseconds / 1_000_000 }),
                     ]
                 })

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import MyelinClient
-import Primitives
+package import MyelinClient
+package import Primitives
 import Synchronization
 
 /// What became of the records of a command.
-struct ProduceTally: Sendable {
+package struct ProduceTally: Sendable {
     /// Offsets that the records of one partition got. Others may have written between them.
-    struct Span: Sendable {
-        let partition: PartitionIndex
-        let first: Offset
-        var last: Offset
+    package struct Span: Sendable {
+        package let partition: PartitionIndex
+        package let first: Offset
+        package var last: Offset
     }
 
-    var recordCount: Int64 = 0
+    package var recordCount: Int64 = 0
     /// Of batches as they travelled.
-    var byteCount: Int64 = 0
+    package var byteCount: Int64 = 0
     /// Of batches, from their first record's being handed over to their acknowledgement.
-    var latencies = LatencyHistogram()
+    package var latencies = LatencyHistogram()
     /// Ascending by partition; empty with acks 0, which says nothing about offsets.
-    var spans: [Span] = []
+    package var spans: [Span] = []
 
     fileprivate mutating func add(_ batch: BatchOutcome, at offset: Offset?) {
         recordCount += Int64(batch.recordCount)
@@ -37,7 +37,7 @@ struct ProduceTally: Sendable {
 }
 
 /// The producer of a command and what became of its batches; the first one that fails ends it.
-final class RecordSender: Sendable {
+package final class RecordSender: Sendable {
     private final class Ledger: Sendable {
         let state = Mutex((tally: ProduceTally(), failure: ClientError?.none))
 
@@ -61,42 +61,33 @@ final class RecordSender: Sendable {
     }
 
     /// Opens a producer for the time of `body` and waits for every acknowledgement after it.
-    static func with(
-        _ node: NodeSession, _ settings: ProducerSettings, _ body: (RecordSender) async throws -> Void
-    ) async throws -> ProduceTally {
-        let (tally, failure) = try await attempt(node, settings, body)
-        if let failure { throw failure }
-        return tally
-    }
-
-    /// The same, and tells what was stored when something failed.
-    static func attempt(
-        _ node: NodeSession, _ settings: ProducerSettings, _ body: (RecordSender) async throws -> Void
-    ) async throws -> (tally: ProduceTally, failure: (any Error)?) {
-        try await node.withClient { client in
-            let sender = RecordSender(client, settings)
-            let producer = sender.producer
-            let failure: (any Error)? = await withTaskCancellationHandler {
-                do {
-                    try await body(sender)
-                    await producer.flush()
-                    try sender.check()
-                    return nil
-                } catch {
-                    // A refusal concerns one batch. Where time ran out, all that waits behind it would take as long.
-                    if let error = error as? ClientError, !error.isRefusal { await producer.abandon() }
-                    await producer.flush()
-                    return error
-                }
-            } onCancel: {
-                Task { await producer.abandon() }
+    ///
+    /// - Returns: What was stored, also when something failed.
+    package static func attempt(
+        _ client: MyelinClient, _ settings: ProducerSettings, _ body: (RecordSender) async throws -> Void
+    ) async -> (tally: ProduceTally, failure: (any Error)?) {
+        let sender = RecordSender(client, settings)
+        let producer = sender.producer
+        let failure: (any Error)? = await withTaskCancellationHandler {
+            do {
+                try await body(sender)
+                await producer.flush()
+                try sender.check()
+                return nil
+            } catch {
+                // A refusal concerns one batch. Where time ran out, all that waits behind it would take as long.
+                if let error = error as? ClientError, !error.isRefusal { await producer.abandon() }
+                await producer.flush()
+                return error
             }
-            await producer.close()
-            return (sender.tally, failure)
+        } onCancel: {
+            Task { await producer.abandon() }
         }
+        await producer.close()
+        return (sender.tally, failure)
     }
 
-    var tally: ProduceTally { ledger.state.withLock { $0.tally } }
+    package var tally: ProduceTally { ledger.state.withLock { $0.tally } }
 
     /// Hands records over, waiting while too many are not acknowledged.
     @discardableResult

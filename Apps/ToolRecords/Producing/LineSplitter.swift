@@ -20,7 +20,7 @@ package struct LineSplitter: Sendable {
         }
         rest += bytes[begin...]
         guard rest.count <= Self.lineBytesMax else {
-            throw Failure("a line is longer than \(Units.bytes(Int64(Self.lineBytesMax)))")
+            throw Failure("a line is longer than \(Self.lineBytesMax >> 20) MiB")
         }
         return lines
     }

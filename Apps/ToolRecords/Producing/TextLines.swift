@@ -7,7 +7,7 @@ package struct TextLine: Equatable, Sendable {
     package let bytes: [UInt8]
 
     /// Whether it is UTF-8. No text has zero bytes; UTF-16 without a byte order mark has many.
-    var isText: Bool {
+    package var isText: Bool {
         if bytes.allSatisfy({ 0 < $0 && $0 < 0x80 }) { return true }
         return !bytes.contains(0) && String(validating: bytes, as: UTF8.self) != nil
     }

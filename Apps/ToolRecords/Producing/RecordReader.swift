@@ -1,16 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import MyelinClient
-import Primitives
+package import MyelinClient
+package import Primitives
 
 /// A record and the number of the line, or of the value on the command line, that it was made of.
-struct LineRecord: Sendable {
+package struct LineRecord: Sendable {
     let line: Int64
     let record: ProducerRecord
+
+    package init(line: Int64, record: ProducerRecord) { (self.line, self.record) = (line, record) }
+}
+
+extension [LineRecord] {
+    /// Of all keys and values.
+    package var byteCount: Int { reduce(0) { $0 + ($1.record.key?.count ?? 0) + ($1.record.value?.count ?? 0) } }
 }
 
 /// Makes records of what is read, and says once what is odd about it.
-struct RecordReader {
+package struct RecordReader {
     let rule: RecordLine
     let topic: String
     let partition: PartitionIndex?
@@ -25,9 +32,9 @@ struct RecordReader {
     private var hasToldOfBytes = false
     private var hasToldOfKeys = false
     /// Lines that made no record.
-    private(set) var blankCount: Int64 = 0
+    package private(set) var blankCount: Int64 = 0
 
-    init(
+    package init(
         _ rule: RecordLine, to topic: String, _ partition: PartitionIndex?, isRaw: Bool, isFile: Bool, console: Console
     ) {
         self.rule = rule
@@ -39,10 +46,10 @@ struct RecordReader {
         lines = TextLines(isRaw: isRaw)
     }
 
-    mutating func read(_ bytes: [UInt8]) throws -> [LineRecord] { try records(of: lines.split(bytes)) }
+    package mutating func read(_ bytes: [UInt8]) throws -> [LineRecord] { try records(of: lines.split(bytes)) }
 
     /// What a last line without an end makes.
-    mutating func finish() throws -> [LineRecord] { try records(of: lines.finish()) }
+    package mutating func finish() throws -> [LineRecord] { try records(of: lines.finish()) }
 
     private mutating func records(of lines: [TextLine]) throws -> [LineRecord] {
         try lines.compactMap { line in

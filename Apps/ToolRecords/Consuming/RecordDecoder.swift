@@ -2,10 +2,8 @@
 
 import Primitives
 import RecordBatch
-import RegistryClient
-import SchemaRegistry
+package import SchemaRegistry
 import Text
-import WireProtocol
 
 /// A key or a value as its schema reads it.
 struct DecodedPart: Sendable {
@@ -16,21 +14,31 @@ struct DecodedPart: Sendable {
     var bytes: SharedBytes { SharedBytes(json.text) }
 
     /// - Parameter part: `key` or `value`.
-    func fields(of part: String) -> [Document.Field] {
-        let (id, guid): (Document, Document) =
+    func fields(of part: String) -> [JSONMember] {
+        let (id, guid): (JSONValue, JSONValue) =
             switch tag {
             case .id(let id): (.integer(id.rawValue), .null)
-            case .guid(let guid): (.null, .text("\(guid)"))
+            case .guid(let guid): (.null, .string("\(guid)"))
             }
         return [
-            .init("\(part)Schema", ["id": id, "guid": guid, "type": .text(format.rawValue)]),
-            .init("\(part)Decoded", Document(json)),
+            .init("\(part)Schema", ["id": id, "guid": guid, "type": .string(format.rawValue)]),
+            .init("\(part)Decoded", json),
         ]
     }
 }
 
 /// Reads keys and values by the schemas that they name. All others stay bytes.
-final class RecordDecoder {
+package final class RecordDecoder {
+    /// What a registry says about a tag.
+    package enum Answer {
+        case schema(ParsedSchema)
+        case unknown
+        /// The registry failed in a way that does not end the command.
+        case unavailable(reason: String)
+    }
+
+    package typealias Lookup = (SchemaTag, _ subject: String) async throws -> Answer
+
     private enum Part: String {
         case key, value
 
@@ -42,17 +50,14 @@ final class RecordDecoder {
     private static let missCountMax = 100
     private static let schemaCountMax = 10_000
 
-    private let registry: RegistrySession
-    private let context: ContextName
+    private let lookUp: Lookup
     private let console: Console
     /// Holds nil for a tag that names no schema.
     private var schemas: [SchemaTag: ParsedSchema?] = [:]
     private var missCounts: [Part: Int] = [:]
     private var hasTold = false
 
-    init(_ registry: RegistrySession, in context: ContextName, console: Console) {
-        (self.registry, self.context, self.console) = (registry, context, console)
-    }
+    package init(console: Console, lookUp: @escaping Lookup) { (self.console, self.lookUp) = (console, lookUp) }
 
     func decode(_ stored: FoundRecord) async throws -> FoundRecord {
         var found = stored
@@ -82,24 +87,19 @@ final class RecordDecoder {
         if case .id(let id) = tag, id.rawValue < 0 { return nil }
         if let known = schemas[tag] { return known }
         guard missCounts[part, default: 0] < Self.missCountMax else { return nil }
-        let schema = try await fetch(tag, for: SubjectName("\(topic)-\(part)", in: context))
+        let schema = try await fetch(tag, for: "\(topic)-\(part)")
         missCounts[part] = schema == nil ? missCounts[part, default: 0] + 1 : 0
         if schemas.count >= Self.schemaCountMax { schemas.removeAll() }
         schemas[tag] = .some(schema)
         return schema
     }
 
-    private func fetch(_ tag: SchemaTag, for subject: SubjectName) async throws -> ParsedSchema? {
-        do {
-            guard let definition = try await registry.client.definition(tag, for: subject) else { return nil }
-            return try await registry.client.parse(definition, in: context)
-        } catch let error as RPCError where [.unknownMethod, .notSupported].contains(error.code) {
-            return nil
-        } catch {
-            try Task.checkCancellation()
-            // A registry that the user named has to answer. The cluster's own never keeps records from being read.
-            guard registry.url == nil || error is ParseError else { throw registry.explained(error) }
-            tellOnce("the registry does not give a schema that records name: \(reason(error))")
+    private func fetch(_ tag: SchemaTag, for subject: String) async throws -> ParsedSchema? {
+        switch try await lookUp(tag, subject) {
+        case .schema(let schema): return schema
+        case .unknown: return nil
+        case .unavailable(let reason):
+            tellOnce("the registry does not give a schema that records name: \(reason)")
             return nil
         }
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
 import Synchronization
 
 /// The reader of standard output has gone away, as in `myelin … | head`.
@@ -20,11 +19,6 @@ package final class Console: Sendable {
 
     /// - Parameter sink: Takes all bytes it is given, or throws `OutputClosed`.
     package init(sink: @escaping @Sendable (Stream, [UInt8]) throws -> Void) { self.sink = sink }
-
-    /// The streams of this process.
-    static func ofProcess() -> Console {
-        Console { stream, bytes in try writeAll(bytes, to: stream == .output ? STDOUT_FILENO : STDERR_FILENO) }
-    }
 
     /// Adds bytes to standard output.
     package func write(_ bytes: [UInt8]) throws {
@@ -60,24 +54,4 @@ package final class Console: Sendable {
         note("myelin: \(message.printable)")
         for line in advice { note("        \(line.printable)") }
     }
-
-    private static func writeAll(_ bytes: [UInt8], to descriptor: Int32) throws {
-        var rest = bytes[...]
-        while !rest.isEmpty {
-            let written = rest.withUnsafeBytes { Foundation.write(descriptor, $0.baseAddress, $0.count) }
-            if written >= 0 {
-                rest = rest.dropFirst(written)
-            } else if errno == EPIPE {
-                throw OutputClosed()
-            } else if errno == EAGAIN {
-                var waiting = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-                poll(&waiting, 1, -1)
-            } else if errno != EINTR {
-                throw Failure("the output cannot be written: \(systemText(errno))")
-            }
-        }
-    }
 }
-
-/// What the system says about an error number.
-func systemText(_ number: Int32) -> String { String(cString: strerror(number)) }

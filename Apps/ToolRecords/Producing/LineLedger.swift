@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import MyelinClient
-import Primitives
+package import MyelinClient
+package import Primitives
 import Synchronization
 
 /// Lines whose records are not stored, or not as far as anybody knows.
-struct Shortfall: Sendable {
+package struct Shortfall: Sendable {
     /// Ascending; between the ends of a range no record was stored.
-    var lines: [ClosedRange<Int64>] = []
-    var recordCount: Int64 = 0
+    package var lines: [ClosedRange<Int64>] = []
+    package var recordCount: Int64 = 0
     /// Why the first of them is not stored.
-    var error: (any Error)?
+    package var error: (any Error)?
     /// After a time-out or an interruption: some may be stored all the same.
-    var isUncertain = false
+    package var isUncertain = false
     /// The first lines that the broker found invalid. The others of their batches were refused with them.
-    private(set) var invalidLines: [(line: Int64, reason: String)] = []
+    package private(set) var invalidLines: [(line: Int64, reason: String)] = []
 
     private static let invalidLineCountMax = 1_000
 
@@ -38,7 +38,7 @@ struct Shortfall: Sendable {
 }
 
 /// Hands records over, and knows what became of each, in the order of their lines.
-final class LineLedger: Sendable {
+package final class LineLedger: Sendable {
     private struct State {
         var shortfall = Shortfall()
         var lastLine: Int64 = 0
@@ -53,13 +53,13 @@ final class LineLedger: Sendable {
     private let slices: AsyncStream<Slice>
     private let source: AsyncStream<Slice>.Continuation
 
-    init() { (slices, source) = AsyncStream.makeStream() }
+    package init() { (slices, source) = AsyncStream.makeStream() }
 
-    var shortfall: Shortfall { state.withLock { $0.shortfall } }
+    package var shortfall: Shortfall { state.withLock { $0.shortfall } }
     /// The last line that was handed over; nothing behind it was sent.
-    var lastLine: Int64 { state.withLock { $0.lastLine } }
+    package var lastLine: Int64 { state.withLock { $0.lastLine } }
 
-    func send(_ records: [LineRecord], through sender: RecordSender) async throws {
+    package func send(_ records: [LineRecord], through sender: RecordSender) async throws {
         guard let last = records.last?.line else { return }
         state.withLock { state in
             state.lastLine = last
@@ -73,7 +73,7 @@ final class LineLedger: Sendable {
     }
 
     /// Hands all records over as one batch, which is stored if the partition ends at `end`.
-    func append(
+    package func append(
         _ records: [LineRecord], to topic: String, _ partition: PartitionIndex, ifEndsAt end: Offset,
         through sender: RecordSender
     ) async throws {
@@ -93,10 +93,10 @@ final class LineLedger: Sendable {
     }
 
     /// Nothing more is sent: `settle` returns when it has heard of everything.
-    func finish() { source.finish() }
+    package func finish() { source.finish() }
 
     /// Waits for what becomes of each record.
-    func settle(_ onStored: @Sendable (RecordPosition) -> Void) async {
+    package func settle(_ onStored: @Sendable (RecordPosition) -> Void) async {
         var isNeighbour = false
         for await (lines, result) in slices {
             for (index, line) in lines.enumerated() {
@@ -123,7 +123,7 @@ final class LineLedger: Sendable {
     }
 
     /// Returns when records wait and nothing was heard for so long.
-    func silence(for duration: Duration) async throws {
+    package func silence(for duration: Duration) async throws {
         while true {
             try await Task.sleep(for: .milliseconds(100))
             if let since = state.withLock({ $0.waitingSince }), .now - since >= duration { return }

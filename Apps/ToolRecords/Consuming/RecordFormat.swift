@@ -1,24 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
-package import Primitives
-package import RecordBatch
+import Primitives
+import RecordBatch
 import Text
-
-/// A record and where it was found.
-package struct FoundRecord: Sendable {
-    package let topic: String
-    package let partition: PartitionIndex
-    package let record: Record
-    var decodedKey: DecodedPart?
-    var decodedValue: DecodedPart?
-
-    package init(topic: String, partition: PartitionIndex, record: Record) {
-        self.topic = topic
-        self.partition = partition
-        self.record = record
-    }
-}
 
 /// How records are printed: text with `%` before a letter, as kcat has it.
 package struct RecordFormat: Sendable {
@@ -144,59 +128,5 @@ package struct RecordFormat: Sendable {
     private static func content(_ bytes: SharedBytes?, _ isSafe: Bool) -> [UInt8] {
         guard let bytes else { return [] }
         return isSafe ? Array(SafeText.text(of: bytes.array).utf8) : bytes.array
-    }
-}
-
-/// Bytes of records as text that does nothing but show them.
-package enum SafeText {
-    package static func text(of bytes: [UInt8]) -> String {
-        guard let text = String(validating: bytes, as: UTF8.self) else { return escaped(bytes) }
-        return text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
-            line.split(separator: "\t", omittingEmptySubsequences: false).map { String($0).printable }
-                .joined(separator: "\t")
-        }.joined(separator: "\n")
-    }
-
-    /// What is no UTF-8: printable ASCII as it is, the rest as `\xHH`.
-    private static func escaped(_ bytes: [UInt8]) -> String {
-        bytes.reduce(into: "") { text, byte in
-            if (0x20..<0x7f).contains(byte) {
-                text.unicodeScalars.append(Unicode.Scalar(byte))
-            } else {
-                text += "\\x" + hexadecimal(UInt64(byte), digits: 2)
-            }
-        }
-    }
-}
-
-extension FoundRecord {
-    /// The stored bytes are always there, so that a program can copy the record; what a schema makes of them is added.
-    package var document: Document {
-        guard case .fields(let stored) = storedDocument else { preconditionFailure("a record has fields") }
-        return .fields(stored + (decodedKey?.fields(of: "key") ?? []) + (decodedValue?.fields(of: "value") ?? []))
-    }
-
-    /// Text where the bytes are UTF-8, else base64; the encoding says which.
-    private var storedDocument: Document {
-        let (key, value) = (Self.content(record.key), Self.content(record.value))
-        return [
-            "topic": .text(topic), "partition": .integer(partition.rawValue),
-            "offset": .integer(record.offset.rawValue), "timestamp": .integer(record.timestamp.rawValue),
-            "key": key.text, "keyEncoding": key.encoding, "value": value.text, "valueEncoding": value.encoding,
-            "headers": .list(
-                record.headers.map { header in
-                    let (name, value) = (Self.content(header.key), Self.content(header.value))
-                    return [
-                        "name": name.text, "nameEncoding": name.encoding, "value": value.text,
-                        "valueEncoding": value.encoding,
-                    ]
-                }),
-        ]
-    }
-
-    private static func content(_ bytes: SharedBytes?) -> (text: Document, encoding: Document) {
-        guard let bytes = bytes?.array else { return (.null, .null) }
-        if let text = String(validating: bytes, as: UTF8.self) { return (.text(text), "utf8") }
-        return (.text(Data(bytes).base64EncodedString()), "base64")
     }
 }

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Text
 import Yams
 
-extension Document {
+extension JSONValue {
     /// YAML 1.2, fields in the same order as in JSON, a line feed at the end.
     package func yaml() throws -> String { try Yams.serialize(node: node, allowUnicode: true) }
 
     private var node: Node {
         switch self {
         case .null: Node("null", Tag(.null))
-        case .bool(let value): Node(value ? "true" : "false", Tag(.bool))
-        case .integer(let value): Node(String(value), Tag(.int))
-        case .number(let value): Node(value.description, Tag(.float))
-        case .text(let value): Node(value, Tag(.str), Self.style(of: value))
-        case .list(let values): .sequence(Node.Sequence(values.map(\.node)))
-        case .fields(let fields): .mapping(Node.Mapping(fields.map { (Node($0.name), $0.value.node) }))
+        case .boolean(let value): Node(value ? "true" : "false", Tag(.bool))
+        case .number(let text):
+            Int64(text).map { Node(String($0), Tag(.int)) } ?? Node((Double(text) ?? .nan).description, Tag(.float))
+        case .string(let text): Node(text, Tag(.str), Self.style(of: text))
+        case .array(let elements): .sequence(Node.Sequence(elements.map(\.node)))
+        case .object(let members): .mapping(Node.Mapping(members.map { (Node($0.name), $0.value.node) }))
         }
     }
 

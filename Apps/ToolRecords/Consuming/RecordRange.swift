@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import MyelinClient
+package import MyelinClient
 package import Primitives
 
 /// A place in each partition of a topic.
@@ -15,15 +15,15 @@ package enum RecordPlace: Equatable, Sendable {
 }
 
 /// Which records of some partitions are read.
-struct RecordRange {
-    let starts: [TopicPartition: Offset]
+package struct RecordRange {
+    package let starts: [TopicPartition: Offset]
     /// Where to stop in each partition, exclusive; empty when the command follows the topic.
-    let ends: [TopicPartition: Offset]
+    package let ends: [TopicPartition: Offset]
 
     /// - Parameters:
     ///   - end: nil follows. No end lies behind where the partition ends now.
     /// - Throws: `Failure` for an offset that a partition does not have.
-    init(
+    package init(
         of partitions: [TopicPartition], from start: RecordPlace, until end: RecordPlace?,
         _ isolationLevel: IsolationLevel, in client: MyelinClient
     ) async throws {

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import RegistryClient
+import SchemaRegistry
+import Text
+import ToolRecords
+import WireProtocol
+
+extension RegistrySession {
+    /// A decoder that takes its schemas from one context of this registry.
+    func decoder(in context: ContextName, console: Console) -> RecordDecoder {
+        RecordDecoder(console: console) { try await lookUp($0, for: SubjectName($1, in: context), in: context) }
+    }
+
+    private func lookUp(
+        _ tag: SchemaTag, for subject: SubjectName, in context: ContextName
+    ) async throws -> RecordDecoder.Answer {
+        do {
+            guard let definition = try await client.definition(tag, for: subject) else { return .unknown }
+            return .schema(try await client.parse(definition, in: context))
+        } catch let error as RPCError where [.unknownMethod, .notSupported].contains(error.code) {
+            return .unknown
+        } catch {
+            try Task.checkCancellation()
+            // A registry that the user named has to answer. The cluster's own never keeps records from being read.
+            guard url == nil || error is ParseError else { throw explained(error) }
+            return .unavailable(reason: reason(error))
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import RecordBatch
+package import Text
+
+/// A record and where it was found.
+package struct FoundRecord: Sendable {
+    package let topic: String
+    package let partition: PartitionIndex
+    package let record: Record
+    var decodedKey: DecodedPart?
+    var decodedValue: DecodedPart?
+
+    package init(topic: String, partition: PartitionIndex, record: Record) {
+        self.topic = topic
+        self.partition = partition
+        self.record = record
+    }
+}
+
+extension FoundRecord {
+    /// The stored bytes are always there, so that a program can copy the record; what a schema makes of them is added.
+    package var document: JSONValue {
+        guard case .object(let stored) = storedDocument else { preconditionFailure("a record has fields") }
+        return .object(stored + (decodedKey?.fields(of: "key") ?? []) + (decodedValue?.fields(of: "value") ?? []))
+    }
+
+    /// Text where the bytes are UTF-8, else base64; the encoding says which.
+    private var storedDocument: JSONValue {
+        let (key, value) = (Self.content(record.key), Self.content(record.value))
+        return [
+            "topic": .string(topic), "partition": .integer(partition.rawValue),
+            "offset": .integer(record.offset.rawValue), "timestamp": .integer(record.timestamp.rawValue),
+            "key": key.text, "keyEncoding": key.encoding, "value": value.text, "valueEncoding": value.encoding,
+            "headers": .array(
+                record.headers.map { header in
+                    let (name, value) = (Self.content(header.key), Self.content(header.value))
+                    return [
+                        "name": name.text, "nameEncoding": name.encoding, "value": value.text,
+                        "valueEncoding": value.encoding,
+                    ]
+                }),
+        ]
+    }
+
+    private static func content(_ bytes: SharedBytes?) -> (text: JSONValue, encoding: JSONValue) {
+        guard let bytes = bytes?.array else { return (.null, .null) }
+        if let text = String(validating: bytes, as: UTF8.self) { return (.string(text), "utf8") }
+        return (.string(Base64.encode(bytes)), "base64")
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import MyelinClient
+import Primitives
+import Text
+
+/// Writes records in the form that was asked for.
+package struct RecordPrinter {
+    package enum Form {
+        /// `isSafe` as in `RecordFormat.bytes(of:isSafe:)`.
+        case text(RecordFormat, isSafe: Bool)
+        /// One object a line.
+        case json
+        case yaml
+    }
+
+    private let form: Form
+    private let decoder: RecordDecoder?
+    private let console: Console
+
+    /// - Parameter decoder: Nil prints keys and values as they are stored.
+    package init(_ form: Form, decoder: RecordDecoder?, console: Console) {
+        (self.form, self.decoder, self.console) = (form, decoder, console)
+    }
+
+    package func print(_ records: ArraySlice<ConsumerRecord>) async throws {
+        for record in records {
+            let place = record.partition
+            let stored = FoundRecord(topic: place.topic, partition: place.partition, record: record.record)
+            let found = try await decoder?.decode(stored) ?? stored
+            switch form {
+            case .text(let format, let isSafe): try console.write(format.bytes(of: found, isSafe: isSafe))
+            case .json: try console.print(found.document.jsonLine)
+            case .yaml: try console.write(Array(("---\n" + found.document.yaml()).utf8))
+            }
+        }
+    }
+}
