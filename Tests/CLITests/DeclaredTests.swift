@@ -128,7 +128,7 @@ struct DeclaredTests {
                 portal.calls == [
                     .init(
                         what: "POST tenants/pay/topics",
-                        body: #"{"name": "pay.big", "environment": "production", "partitions": 50}"#),
+                        body: #"{"environment": "production", "name": "pay.big", "partitions": 50}"#),
                     .init(what: "PATCH topics/pay.orders", body: #"{"description": "All"}"#),
                 ])
         }

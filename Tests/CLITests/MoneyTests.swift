@@ -2,6 +2,7 @@
 
 import CommandLineTool
 import Testing
+import Usage
 
 @Suite("amounts and months on the command line")
 struct MoneyTests {

@@ -24,6 +24,25 @@ struct PortalCommandTests {
         #expect(await tool(["tenant", "list", "--portal", "portal:8080"]).status == .usage)
     }
 
+    @Test("times are shown as the portal wrote them, also the end of the year 9999 in New York")
+    func times() async throws {
+        try await ScriptedPortal.with { portal in
+            let run = await portal.myelin(["request", "list", "--output", "json"])
+            let request = try #require((run.json?["requests"] as? [NSDictionary])?.first, "\(run.errors)")
+            #expect(request["createdAt"] as? String == "2026-03-01T12:00:00Z")
+            #expect(request["expires"] as? String == "10000-01-01T04:59:59Z")
+        }
+    }
+
+    @Test("a role that the tool does not know goes to the portal, which explains what is wrong with it")
+    func uncheckedRole() async throws {
+        try await ScriptedPortal.with { portal in
+            let run = await portal.myelin(["tenant", "members", "pay", "--set", "cy=boss"])
+            #expect(run.status == .failure)
+            #expect(portal.calls == [.init(what: "PUT tenants/pay/members/cy", body: #"{"role": "boss"}"#)])
+        }
+    }
+
     @Test("clients get their settings in a form that they read", arguments: ClientForm.allCases)
     func settings(form: ClientForm) async throws {
         try await ScriptedPortal.with { portal in

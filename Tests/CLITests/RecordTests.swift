@@ -5,6 +5,7 @@ import MyelinClient
 import Primitives
 import RecordBatch
 import Testing
+import Text
 import ToolRecords
 
 @Suite("records in and out")

@@ -12,12 +12,19 @@ final class ScriptedPortal: Sendable {
         let body: String
     }
 
+    private static let tenant = """
+        {"name": "pay", "contact": "", "costCentre": "", "createdBy": "bob@example.com",
+         "createdAt": "2026-03-01T12:00:00Z"}
+        """
+
     private static let answers = [
         "environments": #"{"items": [{"name": "production"}, {"name": "test"}]}"#,
-        "me":
-            #"{"email": "ann@example.com", "isPlatformAdmin": false, "tenants": [{"tenant": "pay", "role": "developer"}]}"#,
-        "tenants": #"{"items": [{"name": "pay", "contact": "", "costCentre": "", "createdBy": "bob@example.com"}]}"#,
-        "tenants/pay": #"{"name": "pay", "contact": "", "costCentre": "", "createdBy": "bob@example.com"}"#,
+        "me": """
+        {"email": "ann@example.com", "name": "Ann", "isPlatformAdmin": false,
+         "tenants": [{"tenant": "pay", "role": "developer"}]}
+        """,
+        "tenants": #"{"items": [\#(tenant)]}"#,
+        "tenants/pay": tenant,
         "tenants/pay/members": """
         {"items": [{"email": "ann@example.com", "role": "developer"}, {"email": "bob@example.com", "role": "admin"}]}
         """,
@@ -25,9 +32,15 @@ final class ScriptedPortal: Sendable {
         "topics": #"{"items": []}"#,
         "topics/pay.orders": """
         {"name": "pay.orders", "tenant": "pay", "description": "Orders", "classification": "internal", "maskedFields": [],
-         "environment": "production", "state": "ready", "live": {"partitions": 6, "settings": {"retention.ms": "604800000"}}}
+         "owner": "pay", "contact": "", "environment": "production", "state": "ready", "access": [],
+         "live": {"partitions": 6, "replicationFactor": 1, "sizeBytes": 0, "groups": [],
+                  "settings": {"retention.ms": "604800000"}}}
         """,
-        "requests": #"{"items": []}"#,
+        "requests": """
+        {"items": [{"id": "aB3c", "request": "aB3c", "environment": "test", "state": "open", "topic": "pay.orders",
+         "application": "shop.reports", "operation": "read", "expires": "10000-01-01T04:59:59Z", "tenant": "shop",
+         "purpose": "sales", "createdBy": "cy@example.com", "createdAt": "2026-03-01T12:00:00Z", "awaitsMe": false}]}
+        """,
         "POST tenants/pay/applications": """
         {"name": "pay.billing", "principal": "User:pay.billing", "clientConfig": {"bootstrap.servers": "b1:9092",
          "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "pay.billing",
@@ -97,7 +110,8 @@ final class ScriptedPortal: Sendable {
     private func problem(_ status: Int, _ detail: String, headers: [String: String] = [:]) -> HTTPResponse {
         var response = HTTPResponse(
             status: status, contentType: "application/problem+json",
-            body: Array(#"{"status": \#(status), "detail": "\#(detail)"}"#.utf8))
+            body: Array(
+                #"{"type": "about:blank", "title": "Refused", "status": \#(status), "detail": "\#(detail)"}"#.utf8))
         response.headers = headers
         return response
     }

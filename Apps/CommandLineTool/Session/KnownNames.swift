@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import PortalAPI
 import Primitives
 import RegistryClient
 import SchemaRegistry
@@ -63,9 +64,9 @@ struct KnownNames: Sendable {
     private mutating func addPortal(of arguments: [String], in context: CommandEnvironment) async throws {
         var portal = try PortalOptions.parse([]).session(Self.connection(in: arguments), in: context)
         portal.client.milliseconds = context.completionMilliseconds
-        tenants = try await portal.list("tenants", of: PortalTenant.self).map(\.name)
+        tenants = try await portal.list("tenants", of: TenantView.self).map(\.name)
         for tenant in tenants {
-            applications += try await portal.list("tenants", tenant, "applications", of: PortalApplication.self).map(
+            applications += try await portal.list("tenants", tenant, "applications", of: ApplicationView.self).map(
                 \.name)
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 import Text
 
 struct ApplicationCommand: ParsableCommand {
@@ -49,9 +50,9 @@ struct ClientSettingsOptions: ParsableArguments {
 
     /// Prints or writes the settings. The portal returns the password only this once.
     fileprivate func show(
-        _ key: PortalKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
+        _ key: ApplicationKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
     ) throws {
-        let settings = key.clientConfig
+        let settings = ClientSettings(key.clientConfig)
         var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
         guard let file else {
             guard format == .table else {
@@ -92,7 +93,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key: PortalKey = try await portal.call(.create(name, in: application.environment.environment))
+        let key: ApplicationKey = try await portal.call(.create(name, in: application.environment.environment))
         try settings.show(key, "created application", as: outputOptions.output, in: context)
     }
 }
@@ -113,7 +114,7 @@ extension PortalCall {
     static func create(_ application: ApplicationName, in environment: String?) -> PortalCall {
         PortalCall(
             .post, "tenants", application.tenant, "applications",
-            body: ["name": .string(application.name), "environment": .optional(environment)])
+            body: NewApplication(name: application.name, environment: environment))
     }
 }
 
@@ -134,7 +135,7 @@ struct ApplicationRotate: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let key: PortalKey = try await portal.call(
+        let key: ApplicationKey = try await portal.call(
             PortalCall(.post, "applications", application.name, "key", query: application.environment.query))
         try settings.show(key, "new password for", as: outputOptions.output, in: context)
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 import Text
 
 struct ApplicationList: ParsableCommand, PortalCommand {
@@ -20,8 +22,8 @@ struct ApplicationList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var applications: [PortalApplication] = []
-        let mine = tenant == nil ? try await portal.list("tenants", of: PortalTenant.self).map(\.name) : []
+        var applications: [ApplicationView] = []
+        let mine = tenant == nil ? try await portal.list("tenants", of: TenantView.self).map(\.name) : []
         for tenant in tenant.map({ [$0] }) ?? mine {
             applications += try await portal.list("tenants", tenant, "applications")
         }
@@ -30,7 +32,7 @@ struct ApplicationList: ParsableCommand, PortalCommand {
 }
 
 private struct ApplicationListReport: Report {
-    let applications: [PortalApplication]
+    let applications: [ApplicationView]
 
     var document: JSONValue {
         [
@@ -38,8 +40,8 @@ private struct ApplicationListReport: Report {
                 applications.map {
                     [
                         "name": .string($0.name), "tenant": .string($0.tenant), "environment": .string($0.environment),
-                        "state": .string($0.state), "createdBy": .string($0.createdBy),
-                        "keyedAt": .optional($0.keyedAt),
+                        "state": .string($0.state.rawValue), "createdBy": .string($0.createdBy),
+                        "keyedAt": .optional($0.keyedAt?.text),
                     ]
                 })
         ]
@@ -51,7 +53,7 @@ private struct ApplicationListReport: Report {
         for application in applications {
             table.add([
                 Cell(application.name), Cell(application.environment),
-                Cell(application.state == "ready" ? application.keyedAt ?? "no key" : application.state),
+                Cell(application.state == .ready ? application.keyedAt?.text ?? "no key" : application.state.rawValue),
                 Cell(application.createdBy),
             ])
         }

@@ -78,11 +78,7 @@ package struct ClientSettings: Sendable {
     }
 }
 
-extension ClientSettings: Decodable, CustomStringConvertible {
-    package init(from decoder: any Decoder) throws {
-        self.init(try decoder.singleValueContainer().decode([String: String].self))
-    }
-
+extension ClientSettings: CustomStringConvertible {
     /// Without the password.
     package var description: String { "settings of \(settings["sasl.username"] ?? "a client")" }
 }

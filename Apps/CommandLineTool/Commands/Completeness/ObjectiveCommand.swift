@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 import Text
 
 struct ObjectiveCommand: ParsableCommand {
@@ -28,7 +29,7 @@ struct ObjectiveShow: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let objectives: Verbatim<PortalObjectives> = try await portal.call(topic.call(.get, "objectives"))
+        let objectives: Verbatim<ObjectivesStatus> = try await portal.call(topic.call(.get, "objectives"))
         try context.show(objectives, as: outputOptions.output)
     }
 }
@@ -84,21 +85,26 @@ struct ObjectiveSet: ParsableCommand, PortalCommand {
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let old: PortalObjectives = try await portal.call(topic.call(.get, "objectives"))
-        var new = old
+        let old: ObjectivesStatus = try await portal.call(topic.call(.get, "objectives"))
+        var new = NewObjectives(
+            completeness: old.completeness.map { .init(percent: $0.percent, group: $0.group) },
+            freshness: old.freshness.map {
+                .init(
+                    percent: $0.percent, group: $0.group, lagMinutes: $0.lagMinutes, silenceMinutes: $0.silenceMinutes)
+            })
         if let complete { new.completeness = Self.isNone(complete) ? nil : .init(percent: complete, group: group) }
         if let fresh {
             let (lag, silence) = (lag.map { $0.milliseconds / 60_000 }, silence.map { $0.milliseconds / 60_000 })
             new.freshness =
                 Self.isNone(fresh) ? nil : .init(percent: fresh, group: group, lagMinutes: lag, silenceMinutes: silence)
         }
-        let terms = [("completeness", old.completeness, new.completeness), ("freshness", old.freshness, new.freshness)]
+        let removed =
+            (old.completeness != nil && new.completeness == nil ? ["completeness"] : [])
+            + (old.freshness != nil && new.freshness == nil ? ["freshness"] : [])
         let change = PortalChange(
             verb: ("set", "set"), object: "the objectives of \(topic.name)",
-            consequences: terms.filter { $0.1 != nil && $0.2 == nil }.map {
-                "This removes the objective for \($0.0) and the history of its error budget."
-            },
-            call: topic.call(.put, "objectives", body: .object(terms.map { .init($0.0, $0.2?.terms ?? .null) })),
+            consequences: removed.map { "This removes the objective for \($0) and the history of its error budget." },
+            call: topic.call(.put, "objectives", body: new),
             fields: ["topic": .string(topic.name)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
@@ -106,51 +112,33 @@ struct ObjectiveSet: ParsableCommand, PortalCommand {
     private static func isNone(_ percent: String) -> Bool { percent.lowercased() == "none" }
 }
 
-private struct PortalObjectives: Tabular {
-    struct Budget: Decodable {
-        var since, achievedPercent: String
-        var allowed, remaining: Int64
-        var isUsedUp: Bool
-    }
-
-    struct Objective: Decodable {
-        var percent: String
-        var group: String?
-        /// Only freshness has these.
-        var lagMinutes, silenceMinutes: Int64?
-        /// nil until the portal has the objective.
-        var budget: Budget?
-
-        var limits: [(name: String, minutes: Int64)] {
-            [("lag", lagMinutes), ("silence", silenceMinutes)].compactMap { name, minutes in minutes.map { (name, $0) }
-            }
-        }
-
-        var terms: JSONValue {
-            .object(
-                [.init("percent", .string(percent)), .init("group", .optional(group))]
-                    + limits.map { .init("\($0.name)Minutes", .integer($0.minutes)) })
-        }
-
-        func lines(_ name: String, counting noun: String, on terminal: Terminal) -> [String] {
-            var facts = Facts()
-            facts.add(name, "\(percent) % of the \(noun)s, for \(group ?? "every group")")
-            for limit in limits { facts.add(limit.name, "at most \(Units.count(limit.minutes, "minute"))") }
-            if let budget {
-                facts.add("achieved", "\(budget.achievedPercent) % since \(budget.since)")
-                let left = "\(Units.count(budget.remaining)) of \(Units.count(budget.allowed, noun)) left"
-                facts.add("error budget", budget.isUsedUp ? Cell("used up", .bad) : Cell(left))
-            }
-            return facts.lines(on: terminal)
-        }
-    }
-
-    var completeness, freshness: Objective?
-
+extension ObjectivesStatus: Tabular {
     func lines(on terminal: Terminal) -> [String] {
-        let lines: [String] = .sections(
-            completeness?.lines("completeness", counting: "record", on: terminal) ?? [],
-            freshness?.lines("freshness", counting: "minute", on: terminal) ?? [])
+        let complete = completeness.map {
+            Facts(
+                objective: "completeness", counting: "record", percent: $0.percent, group: $0.group, budget: $0.budget)
+        }
+        let fresh = freshness.map {
+            Facts(
+                objective: "freshness", counting: "minute", percent: $0.percent, group: $0.group,
+                limits: ["lag": $0.lagMinutes, "silence": $0.silenceMinutes], budget: $0.budget)
+        }
+        let lines: [String] = .sections(complete?.lines(on: terminal) ?? [], fresh?.lines(on: terminal) ?? [])
         return lines.isEmpty ? ["the topic has no objectives"] : lines
+    }
+}
+
+extension Facts {
+    /// - Parameter limits: In minutes.
+    fileprivate init(
+        objective: String, counting noun: String, percent: String, group: String?,
+        limits: KeyValuePairs<String, Int64?> = [:], budget: ObjectivesStatus.BudgetFigures
+    ) {
+        self.init()
+        add(objective, "\(percent) % of the \(noun)s, for \(group ?? "every group")")
+        for case (let name, let minutes?) in limits { add(name, "at most \(Units.count(minutes, "minute"))") }
+        add("achieved", "\(budget.achievedPercent) % since \(budget.since.text)")
+        let left = "\(Units.count(budget.remaining)) of \(Units.count(budget.allowed, noun)) left"
+        add("error budget", budget.isUsedUp ? Cell("used up", .bad) : Cell(left))
     }
 }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Text
+import PortalAPI
+import Tenancy
 
 extension Comparison {
     func change(of topic: DeclaredState.Topic) throws -> Change? {
         guard let found = known.topics[topic.name] else { return try creation(of: topic) }
-        guard found.state != "removing" else { throw impossible(topic.place, "topic '\(topic.name)' is being deleted") }
+        guard found.state != .removing else { throw impossible(topic.place, "topic '\(topic.name)' is being deleted") }
         guard let live = found.live else {
             throw impossible(
                 topic.place, "the cluster does not say now what topic '\(topic.name)' is like", advice: "Try again.")
@@ -15,16 +16,15 @@ extension Comparison {
                 topic.place, "topic '\(topic.name)' has \(live.partitions) partitions, and their number never falls",
                 advice: "Write 'partitions: \(live.partitions)', or leave it out.")
         }
-        let edit = Edit(topic, from: found, live)
+        let edit = Edit(topic, from: found)
         var change = Change(
             action: .change, subject: "topic \(topic.name)", fields: edit.fields, calls: [], place: topic.place)
         if found.tenant != topic.owner { change.calls.append(try adoption(of: topic, &change)) }
         if !edit.fields.isEmpty {
             try check(.developer, in: topic.owner, at: topic.place)
             let query: KeyValuePairs<String, String?> = ["environment": known.environment]
-            let body = JSONValue.object(edit.body)
-            change.calls.append(PortalCall(.patch, "topics", topic.name, query: query, body: body))
-            change.check = PortalCall(.post, "topics", topic.name, "check", query: query, body: body)
+            change.calls.append(PortalCall(.patch, "topics", topic.name, query: query, body: edit.body))
+            change.check = PortalCall(.post, "topics", topic.name, "check", query: query, body: edit.body)
         }
         return change.calls.isEmpty ? nil : change
     }
@@ -41,11 +41,11 @@ extension Comparison {
         change.fields.insert(Change.Field("owner", from: owner, to: topic.owner), at: 0)
         return PortalCall(
             .put, "topics", topic.name, "owner", query: ["environment": known.environment],
-            body: ["tenant": .string(topic.owner)])
+            body: Adoption(tenant: topic.owner))
     }
 
     private func creation(of topic: DeclaredState.Topic) throws -> Change {
-        let open = known.requests.first { $0.application == nil && $0.topic == topic.name && $0.state == "open" }
+        let open = known.requests.first { $0.application == nil && $0.topic == topic.name && $0.state == .open }
         if let open { return Change(waitingFor: open, "topic \(topic.name)", at: topic.place) }
         guard topic.name.hasPrefix("\(topic.owner).") else {
             throw impossible(
@@ -54,20 +54,21 @@ extension Comparison {
                 advice: "Write '\(topic.owner).\(topic.name)', or create it before: myelin topic create \(topic.name)")
         }
         try check(.developer, in: topic.owner, at: topic.place)
-        let edit = Edit(topic, from: nil, nil)
-        // Fields can be masked only by editing a topic, not when creating it.
-        let masked = edit.body.filter { $0.name == "maskedFields" }
-        let rest = edit.body.filter { $0.name != "maskedFields" }
-        let body = JSONValue.object(
-            [.init("name", .string(topic.name)), .init("environment", .string(known.environment))] + rest)
+        let edit = Edit(topic, from: nil)
+        let body = NewTopic(
+            name: topic.name, partitions: edit.body.partitions, settings: edit.body.settings,
+            description: edit.body.description, classification: edit.body.classification, environment: known.environment
+        )
         var change = Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
             calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],
             check: PortalCall(.post, "tenants", topic.owner, "topics", "check", body: body), place: topic.place)
-        if !masked.isEmpty {
+        // Fields can be masked only by editing a topic, not when creating it.
+        if let masked = edit.body.maskedFields {
             change.calls.append(
                 PortalCall(
-                    .patch, "topics", topic.name, query: ["environment": known.environment], body: .object(masked)))
+                    .patch, "topics", topic.name, query: ["environment": known.environment],
+                    body: TopicChange(maskedFields: masked)))
         }
         return change
     }
@@ -76,30 +77,33 @@ extension Comparison {
 /// What is different about a topic, for people and for the API.
 private struct Edit {
     private(set) var fields: [Change.Field] = []
-    private(set) var body: [JSONMember] = []
+    private(set) var body = TopicChange()
 
     /// - Parameter found: nil for a topic that is to be made.
-    init(_ topic: DeclaredState.Topic, from found: PortalTopic?, _ live: PortalTopic.Live?) {
-        set("description", found?.description, topic.description) { .string($0) }
-        set("classification", found?.classification, topic.classification) { .string($0) }
-        let masked = topic.maskedFields
-        set("maskedFields", found?.maskedFields?.joined(separator: ", "), masked?.joined(separator: ", ")) { _ in
-            .strings(masked ?? [])
+    init(_ topic: DeclaredState.Topic, from found: TopicDetails?) {
+        let live = found?.live
+        body.description = changed("description", found?.description, topic.description) { $0 }
+        body.classification = changed("classification", found?.classification, topic.classification) { $0.rawValue }
+        body.maskedFields = changed("maskedFields", found?.maskedFields, topic.maskedFields) {
+            $0.joined(separator: ", ")
         }
-        set("partitions", live.map { "\($0.partitions)" }, topic.partitions.map { "\($0)" }) { _ in
-            .integer(topic.partitions ?? 0)
+        body.partitions = changed("partitions", live.map { Int32(clamping: $0.partitions) }, topic.partitions) {
+            "\($0)"
         }
-        let settings = topic.settings.filter { name, value in live?.settings[name] != value }
-        guard !settings.isEmpty else { return }
-        for (name, value) in settings {
+        var settings: [String: SettingText] = [:]
+        for (name, value) in topic.settings where live?.settings[name] != value {
             fields.append(Change.Field(name, from: live?.settings[name], to: value))
+            settings[name] = SettingText(value ?? "")
         }
-        body.append(.init("settings", .object(settings.map { .init($0, .string($1 ?? "")) })))
+        if !settings.isEmpty { body.settings = settings }
     }
 
-    private mutating func set(_ name: String, _ old: String?, _ new: String?, _ value: (String) -> JSONValue) {
-        guard let new, new != old ?? "" else { return }
-        fields.append(Change.Field(name, from: old, to: new))
-        body.append(.init(name, value(new)))
+    /// Notes and returns the new value if its text differs from that of the old one.
+    private mutating func changed<Value>(_ name: String, _ old: Value?, _ new: Value?, text: (Value) -> String)
+        -> Value?
+    {
+        guard let new, text(new) != old.map(text) ?? "" else { return nil }
+        fields.append(Change.Field(name, from: old.map(text), to: text(new)))
+        return new
     }
 }

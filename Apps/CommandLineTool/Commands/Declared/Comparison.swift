@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
 import Primitives
-import Text
+import Tenancy
 
 /// Compares what files declare with what the portal has. Nothing is ever taken away.
 struct Comparison {
@@ -31,13 +32,16 @@ struct Comparison {
         let fields = wanted.compactMap { name, new, old in
             new.flatMap { $0 == old ?? "" ? nil : Change.Field(name, from: old, to: $0) }
         }
-        let body = fields.map { JSONMember($0.name, .string($0.new ?? "")) }
+        func new(_ name: String) -> String? { fields.first { $0.name == name }.map { $0.new ?? "" } }
+        let (costCentre, contact) = (new("costCentre"), new("contact"))
         let change = Change(
             action: facts == nil ? .create : .change, subject: "tenant \(tenant.name)", fields: fields,
             calls: [
                 facts == nil
-                    ? PortalCall(.post, "tenants", body: .object([.init("name", .string(tenant.name))] + body))
-                    : PortalCall(.patch, "tenants", tenant.name, body: .object(body))
+                    ? PortalCall(
+                        .post, "tenants", body: NewTenant(name: tenant.name, costCentre: costCentre, contact: contact))
+                    : PortalCall(
+                        .patch, "tenants", tenant.name, body: TenantEdit(costCentre: costCentre, contact: contact))
             ], place: tenant.place)
         let changes = (facts == nil || !fields.isEmpty ? [change] : []) + members(of: tenant)
         if facts != nil, !changes.isEmpty { try check(.admin, in: tenant.name, at: tenant.place) }
@@ -47,15 +51,15 @@ struct Comparison {
     /// Administrators come first: a tenant keeps at least one.
     private func members(of tenant: DeclaredState.Tenant) -> [Change] {
         // The portal makes the account that adds a tenant its administrator.
-        let present = known.tenants[tenant.name]?.members ?? [PortalMember(email: known.account.email, role: "admin")]
+        let present = known.tenants[tenant.name]?.members ?? [MemberView(email: known.account.email, role: .admin)]
         let roles = Dictionary(present.map { ($0.email, $0.role) }) { first, _ in first }
-        return (tenant.members.filter { $0.role == "admin" } + tenant.members.filter { $0.role != "admin" })
+        return (tenant.members.filter { $0.role == .admin } + tenant.members.filter { $0.role != .admin })
             .filter { roles[$0.email] != $0.role }
             .map { email, role in
                 Change(
                     action: roles[email] == nil ? .create : .change, subject: "member \(email) of \(tenant.name)",
-                    fields: [Change.Field("role", from: roles[email], to: role)],
-                    calls: [PortalCall(.put, "tenants", tenant.name, "members", email, body: ["role": .string(role)])],
+                    fields: [Change.Field("role", from: roles[email]?.rawValue, to: role.rawValue)],
+                    calls: [PortalCall(.put, "tenants", tenant.name, "members", email, body: RoleChange(role: role))],
                     place: tenant.place)
             }
     }
@@ -68,7 +72,7 @@ struct Comparison {
                 place, "there is no tenant '\(tenant)' that you belong to",
                 advice: "Ask its administrators, or declare a new one under tenants.")
         }
-        let role = known.account.tenants.first { $0.tenant == tenant }.flatMap { TenantRole(rawValue: $0.role) }
+        let role = known.account.tenants.first { $0.tenant == tenant }?.role
         guard known.account.isPlatformAdmin || role ?? .viewer >= needed else {
             throw impossible(
                 place, "this needs the role '\(needed)' in tenant '\(tenant)', where yours is '\(role ?? .viewer)'")
@@ -102,7 +106,7 @@ struct Comparison {
             tenant.members.map { "member \($0.email) of \(name)" }
                 + tenant.applications.map { "application \($0.name)" } + tenant.topics.map { "topic \($0)" }
         }
-        let access = known.requests.filter { $0.state == "approved" }.compactMap(\.access)
+        let access = known.requests.filter { $0.state == .approved }.compactMap(\.access)
         return (present + access).filter { !named.contains($0) }
     }
 
@@ -110,7 +114,7 @@ struct Comparison {
 
     private func change(of access: DeclaredState.Access) throws -> Change? {
         let asked = known.requests.first { $0.access == "\(access)" }
-        if asked?.state == "approved" || access.hasEnded(at: now) { return nil }
+        if asked?.state == .approved || access.hasEnded(at: now) { return nil }
         if let asked { return Change(waitingFor: asked, "\(access)", at: access.place) }
         try check(.developer, in: access.application.tenant, at: access.place)
         guard has(access.application) || declared.applications.contains(where: { $0.name == access.application }) else {
@@ -127,7 +131,7 @@ struct Comparison {
         }
         let decides =
             known.account.isPlatformAdmin && !owner.isEmpty
-            || known.account.tenants.contains { $0.tenant == owner && $0.role == "admin" }
+            || known.account.tenants.contains { $0.tenant == owner && $0.role == .admin }
         return Change(
             action: decides ? .create : .ask, subject: "\(access)",
             calls: [
@@ -139,7 +143,7 @@ struct Comparison {
     }
 }
 
-extension PortalRequest {
+extension RequestView {
     /// As `DeclaredState.Access` describes it; nil for a request that is about a topic.
     fileprivate var access: String? {
         guard let application, let operation else { return nil }
@@ -149,7 +153,7 @@ extension PortalRequest {
 
 extension Change {
     /// A change that is waiting for an open request.
-    init(waitingFor request: PortalRequest, _ subject: String, at place: String) {
+    init(waitingFor request: RequestView, _ subject: String, at place: String) {
         self.init(
             action: .wait, subject: subject, calls: [], place: place,
             notes: ["request \(request.id) of \(request.createdBy) is open"])

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import PortalAPI
 import Primitives
 import Settings
+import Tenancy
 import Text
 
 /// The desired state that the files declare. Anything that they do not name stays as it is.
@@ -11,7 +13,7 @@ struct DeclaredState {
         let name: String
         var contact, costCentre: String?
         /// Roles by email address, in small letters.
-        var members: [(email: String, role: String)] = []
+        var members: [(email: String, role: TenantRole)] = []
         let place: String
     }
 
@@ -23,7 +25,8 @@ struct DeclaredState {
     struct Topic {
         let name: String
         let owner: String
-        var description, classification: String?
+        var description: String?
+        var classification: OwnedTopic.Classification?
         var maskedFields: [String]?
         var partitions: Int32?
         /// In each setting's own unit; nil takes the cluster's default.
@@ -33,7 +36,9 @@ struct DeclaredState {
 
     struct Access {
         let application: ApplicationName
-        let topic, operation, purpose: String
+        let topic: String
+        let operation: TopicAccess.Operation
+        let purpose: String
         /// The expiry as written in the file.
         var expires: String?
         let place: String
@@ -82,11 +87,12 @@ extension FileValue {
         return try value.text(field)
     }
 
-    /// Reads one of `words`, in any letter case.
-    fileprivate func word(_ name: String, of words: [String]) throws -> String {
+    /// Reads one of the words of `Word`, in any letter case.
+    fileprivate func word<Word: Choice>(_ name: String) throws -> Word {
         let text = try text(name)
-        guard let word = words.first(where: { $0 == text.lowercased() }) else {
-            throw wrong("'\(name)' has to be one of \(words.joined(separator: ", ")), not '\(text)'")
+        guard let word = Word(rawValue: text.lowercased()) else {
+            let words = Word.allCases.map(\.rawValue).joined(separator: ", ")
+            throw wrong("'\(name)' has to be one of \(words), not '\(text)'")
         }
         return word
     }
@@ -99,7 +105,7 @@ extension DeclaredState.Tenant {
         contact = try fields["contact"]?.optionalText("contact")
         costCentre = try fields["costCentre"]?.optionalText("costCentre")
         for (email, role) in try fields["members"]?.pairs("members") ?? [] {
-            members.append((email.lowercased(), try role.word("role", of: TenantRole.allCases.map(\.rawValue))))
+            members.append((email.lowercased(), try role.word("role")))
         }
     }
 }
@@ -111,8 +117,6 @@ extension DeclaredState.Application {
 }
 
 extension DeclaredState.Topic {
-    private static let classifications = ["open", "internal", "confidential", "personal"]
-
     fileprivate init(_ value: FileValue) throws {
         let (name, fields) = try value.item(
             "a topic",
@@ -123,7 +127,7 @@ extension DeclaredState.Topic {
         }
         self.init(name: name, owner: owner, place: value.place)
         description = try fields["description"]?.optionalText("description")
-        classification = try fields["classification"]?.word("classification", of: Self.classifications)
+        classification = try fields["classification"]?.word("classification")
         maskedFields = try fields["maskedFields"]?.list("maskedFields").map { try $0.text("maskedFields") }
         partitions = try fields["partitions"].map { count in
             let text = try count.text("partitions")
@@ -143,7 +147,7 @@ extension DeclaredState.Access {
         self.init(
             application: try value.application(value.required("application", of: kind, in: fields)),
             topic: try value.required("topic", of: kind, in: fields),
-            operation: try fields["operation"]?.word("operation", of: ["read", "write"]) ?? "read",
+            operation: try fields["operation"]?.word("operation") ?? .read,
             purpose: try value.required("purpose", of: kind, in: fields), place: value.place)
         expires = try fields["expires"].flatMap { try $0.optionalText("expires") }.map { text in
             guard TimeText.parse(text) != nil else {

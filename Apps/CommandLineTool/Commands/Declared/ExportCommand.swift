@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 import Text
 
 struct ExportCommand: ParsableCommand, PortalCommand {
@@ -23,7 +25,7 @@ struct ExportCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let names = tenants.isEmpty ? try await portal.list("tenants", of: PortalTenant.self).map(\.name) : tenants
+        let names = tenants.isEmpty ? try await portal.list("tenants", of: TenantView.self).map(\.name) : tenants
         let export = try await portal.export(names, in: portal.environment(environment.environment))
         // JSON is YAML, too.
         try context.show(export, as: outputOptions.output == .json ? .json : .yaml)
@@ -43,7 +45,7 @@ extension PortalSession {
             export.topics += topics.values.sorted { $0.name < $1.name }
         }
         export.access = try await requests(of: names, in: environment).filter {
-            $0.state == "approved" && $0.application != nil
+            $0.state == .approved && $0.application != nil
         }
         return export
     }
@@ -52,8 +54,8 @@ extension PortalSession {
 /// What tenants have, in the form that `DeclaredState` reads.
 private struct Export: Report {
     var tenants: [KnownState.Tenant] = []
-    var topics: [PortalTopic] = []
-    var access: [PortalRequest] = []
+    var topics: [TopicDetails] = []
+    var access: [RequestView] = []
 
     var document: JSONValue {
         .object(
@@ -80,30 +82,30 @@ extension KnownState.Tenant {
     fileprivate var document: JSONValue {
         .declaration([
             "name": .string(facts.name), "contact": .string(facts.contact), "costCentre": .string(facts.costCentre),
-            "members": .object(members.map { .init($0.email, .string($0.role)) }),
+            "members": .object(members.map { .init($0.email, .string($0.role.rawValue)) }),
         ])
     }
 }
 
-extension PortalTopic {
+extension TopicDetails {
     fileprivate var document: JSONValue {
         let settings = (live?.settings ?? [:]).filter { $0.key != "myelin.owner" }.sorted { $0.key < $1.key }
         return .declaration([
             "name": .string(name), "owner": name.hasPrefix("\(tenant).") ? .null : .string(tenant),
             "description": .string(description),
-            "classification": classification == "internal" ? .null : .string(classification),
-            "maskedFields": .strings(maskedFields ?? []), "partitions": live.map { .integer($0.partitions) } ?? .null,
+            "classification": classification == .internal ? .null : .string(classification.rawValue),
+            "maskedFields": .strings(maskedFields), "partitions": live.map { .integer($0.partitions) } ?? .null,
             "settings": .object(settings.map { .init($0.key, .string($0.value)) }),
         ])
     }
 }
 
-extension PortalRequest {
+extension RequestView {
     /// The request as it would be declared in a file.
     fileprivate var declaration: JSONValue {
         .declaration([
-            "application": .optional(application), "topic": .string(topic), "operation": .optional(operation),
-            "purpose": .string(purpose), "expires": .optional(expires),
+            "application": .optional(application), "topic": .string(topic), "operation": .optional(operation?.rawValue),
+            "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }
 }

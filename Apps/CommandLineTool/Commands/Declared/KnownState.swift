@@ -1,23 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
+import Tenancy
+
 /// The portal's current state of the things that the files declare.
 struct KnownState: Sendable {
     struct Tenant: Sendable {
-        var facts: PortalTenant
-        var members: [PortalMember]
+        var facts: TenantView
+        var members: [MemberView]
         /// The tenant's applications and topics in the selected cluster.
-        var applications: [PortalApplication]
+        var applications: [ApplicationView]
         var topics: [String]
     }
 
-    var account: PortalAccount
+    var account: Me
     /// The cluster in question.
     var environment: String
     /// The tenants that the account belongs to, by name.
     var tenants: [String: Tenant] = [:]
-    var topics: [String: PortalTopic] = [:]
+    var topics: [String: TopicDetails] = [:]
     /// These tenants' requests in this cluster that are open, or granted and still in force.
-    var requests: [PortalRequest] = []
+    var requests: [RequestView] = []
 }
 
 extension PortalSession {
@@ -26,7 +29,7 @@ extension PortalSession {
 
     /// The cluster of this name; nil means the portal's first.
     func environment(_ name: String?) async throws -> String {
-        let names = try await list("environments", of: PortalEnvironment.self).map(\.name)
+        let names = try await list("environments", of: EnvironmentView.self).map(\.name)
         guard let found = name == nil ? names.first : names.first(where: { $0 == name }) else {
             throw Failure.usage(
                 "the portal knows no cluster '\(name ?? "")'", advice: ["There are \(names.joined(separator: ", "))."])
@@ -49,22 +52,22 @@ extension PortalSession {
     }
 
     func tenant(_ name: String, in environment: String) async throws -> KnownState.Tenant? {
-        guard let facts: PortalTenant = try await find(PortalCall(.get, "tenants", name)) else { return nil }
-        let applications: [PortalApplication] = try await list("tenants", name, "applications")
-        let topics: [PortalTopic] = try await list("topics", query: ["tenant": name])
+        guard let facts: TenantView = try await find(PortalCall(.get, "tenants", name)) else { return nil }
+        let applications: [ApplicationView] = try await list("tenants", name, "applications")
+        let topics: [TopicItem] = try await list("topics", query: ["tenant": name])
         return KnownState.Tenant(
             facts: facts, members: try await list("tenants", name, "members"),
             applications: applications.filter { $0.environment == environment },
             topics: topics.filter { $0.environment == environment }.map(\.name))
     }
 
-    func requests(of tenants: [String], in environment: String) async throws -> [PortalRequest] {
-        var requests: [PortalRequest] = []
+    func requests(of tenants: [String], in environment: String) async throws -> [RequestView] {
+        var requests: [RequestView] = []
         for tenant in tenants { requests += try await list("requests", query: ["tenant": tenant]) }
-        return requests.filter { $0.environment == environment && ["open", "approved"].contains($0.state) }
+        return requests.filter { $0.environment == environment && [.open, .approved].contains($0.state) }
     }
 
-    func topic(_ name: String, in environment: String) async throws -> PortalTopic? {
+    func topic(_ name: String, in environment: String) async throws -> TopicDetails? {
         try await find(PortalCall(.get, "topics", name, query: ["environment": environment]))
     }
 

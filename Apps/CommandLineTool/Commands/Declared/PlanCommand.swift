@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import PortalAPI
 import Text
 
 /// Which files, and for which cluster.
@@ -95,22 +96,13 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
 }
 
 extension PortalSession {
-    private struct Check: Decodable, Sendable {
-        struct Violation: Decodable, Sendable {
-            let field, rule, validValue: String
-            let isNegotiable: Bool
-        }
-
-        let violations: [Violation]
-    }
-
     /// The changes to make, after checking each with the portal.
     ///
     /// - Throws: `Failure` if a change is impossible.
     fileprivate func changes(of comparison: Comparison) async throws -> [Change] {
         let isAdministrator = comparison.known.account.isPlatformAdmin
         var changes = try comparison.changes()
-        let checks = try await found(changes.indices) { [changes] index -> Check? in
+        let checks = try await found(changes.indices) { [changes] index -> TopicCheck? in
             guard let check = changes[index].check else { return nil }
             return try await changes[index].explaining { try await call(check) }
         }

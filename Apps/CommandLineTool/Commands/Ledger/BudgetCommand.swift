@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Ledger
+import PortalAPI
 import Text
+import Usage
 
 struct BudgetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -84,13 +87,11 @@ struct BudgetSet: ParsableCommand, PortalCommand {
             throw Failure.usage("a budget has to be more than 0", advice: ["To have none: myelin budget remove"])
         }
         let rate = neverSlow ? nil : slowTo.map { Int64($0.byteCount) } ?? old.slowToBytesPerSecond
-        let percent = JSONValue.optional((warnAt ?? old.warningPercent).map(Int64.init))
+        let budget = NewBudget(amount: amount, warningPercent: warnAt ?? old.warningPercent, slowToBytesPerSecond: rate)
         var change = PortalChange(
             verb: ("set", "set"), object: "the budget of \(tenant) to \(old.money.text(amount)) a month",
-            call: PortalCall(
-                .put, "tenants", tenant, "budget",
-                body: ["amount": .integer(amount), "warningPercent": percent, "slowToBytesPerSecond": .optional(rate)]),
-            fields: ["tenant": .string(tenant), "amount": .integer(amount), "currency": .string(old.currency)])
+            call: PortalCall(.put, "tenants", tenant, "budget", body: budget),
+            fields: ["tenant": .string(tenant), "amount": .integer(amount), "currency": .string("\(old.currency)")])
         if let rate, old.spent > amount, !old.isSlowed {
             change.consequences = [
                 "Tenant \(tenant) has spent \(old.money.text(old.spent)) already, "
@@ -133,31 +134,22 @@ struct BudgetRemove: ParsableCommand, PortalCommand {
 }
 
 extension PortalSession {
-    fileprivate func budget(of tenant: String) async throws -> Verbatim<PortalBudget> {
+    fileprivate func budget(of tenant: String) async throws -> Verbatim<BudgetView> {
         try await call(PortalCall(.get, "tenants", tenant, "budget"))
     }
 }
 
-/// The optional members are nil if the tenant has no budget.
-private struct PortalBudget: Tabular, Priced {
-    var tenant, month, currency: String
-    var minorDigits: Int
-    var spent, forecast: Int64
-    var isSlowed: Bool
-    var amount, slowToBytesPerSecond: Int64?
-    var warningPercent: Int?
-    var state: String?
-
+extension BudgetView: Tabular, Priced {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("tenant", Cell(tenant))
-        facts.add("month", Cell(month))
+        facts.add("month", "\(month)")
         facts.add("budget", Cell(amount.map(money.text) ?? "none"))
         facts.add("spent", Cell(money.text(spent)))
         facts.add("forecast", Cell(money.text(forecast), forecast > amount ?? .max ? .warning : .plain))
         if let state, let warningPercent {
-            let style: TextStyle = state == "within" ? .good : state == "warning" ? .warning : .bad
-            facts.add("state", Cell(isSlowed ? "\(state), and slowed" : state, style))
+            let style: TextStyle = state == .within ? .good : state == .warning ? .warning : .bad
+            facts.add("state", Cell(isSlowed ? "\(state), and slowed" : state.rawValue, style))
             facts.add("warning", "at \(warningPercent) %")
             facts.add("if exceeded", Cell(slowToBytesPerSecond.map { "slowed to \(Units.bytes($0))/s" } ?? "only told"))
         }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Ledger
+
 /// Amounts of one currency, which the portal counts in whole minor units such as cents.
 package struct Money: Sendable {
     package let currency: String
@@ -62,12 +64,12 @@ package struct Money: Sendable {
 
 /// An answer of the portal that has amounts.
 protocol Priced {
-    var currency: String { get }
+    var currency: Currency { get }
     var minorDigits: Int { get }
 }
 
 extension Priced {
-    var money: Money { Money(currency: currency, minorDigits: minorDigits) }
+    var money: Money { Money(currency: "\(currency)", minorDigits: minorDigits) }
 
     func cell(_ amount: Int64, _ style: TextStyle = .plain) -> Cell { Cell(money.decimal(amount), style) }
 }

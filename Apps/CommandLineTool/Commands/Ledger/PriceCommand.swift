@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Ledger
+import PortalAPI
 import Text
+import Usage
 
 struct PriceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -37,8 +40,9 @@ struct PriceShow: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: PortalPriceBook = try await portal.call(PortalCall(.get, "prices"))
-        try context.show(PriceFile(plans: book.plans(in: month), money: book.money), as: outputOptions.output)
+        let book: PriceBookView = try await portal.call(PortalCall(.get, "prices"))
+        let plans = book.plans(in: month).map { WrittenPlan($0) }
+        try context.show(PriceFile(plans: plans, money: book.money), as: outputOptions.output)
     }
 }
 
@@ -55,7 +59,7 @@ struct PriceList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: Verbatim<PortalPriceBook> = try await portal.call(PortalCall(.get, "prices"))
+        let book: Verbatim<PriceBookView> = try await portal.call(PortalCall(.get, "prices"))
         try context.show(book, as: outputOptions.output)
     }
 }
@@ -89,9 +93,8 @@ struct PriceSet: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("set", "set"), object: "the prices from \(from) on",
             consequences: ["The prices apply to all usage from the first day of \(from) on."],
-            call: PortalCall(
-                .put, "prices", "\(from)",
-                body: ["plans": .array(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
+            call: PortalCall(.put, "prices", "\(from)").adding(
+                unchecked: ["plans": .array(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
             fields: ["from": .string("\(from)"), "plans": .strings(prices.plans.map(\.name))])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
@@ -116,7 +119,7 @@ struct PriceRemove: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let book = try await portal.priceBookToChange()
         try book.check(isOpen: month)
-        guard book.versions.contains(where: { !$0.isDefault && $0.from == "\(month)" }) else {
+        guard book.versions.contains(where: { !$0.isDefault && $0.from == month }) else {
             throw Failure("no prices begin in \(month)", advice: ["See the versions: myelin price list"])
         }
         let change = PortalChange(
@@ -160,7 +163,7 @@ struct PricePlan: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("put", "put"), object: "\(tenant) on plan \(plan) from \(from) on",
             call: PortalCall(
-                .put, "tenants", tenant, "plan", body: ["plan": .string(plan), "from": .string("\(from)")]),
+                .put, "tenants", tenant, "plan", body: PlanChoice(plan: plan, from: from)),
             fields: ["tenant": .string(tenant), "plan": .string(plan), "from": .string("\(from)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
@@ -187,11 +190,12 @@ struct PriceChargeback: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let book = try await portal.priceBookToChange()
-        let mode = position == .on ? "chargeback" : "showback"
+        let mode: BillingMode = position == .on ? .chargeback : .showback
         let change = PortalChange(
             verb: ("switch", "switched"), object: "chargeback \(position)",
             consequences: book.mode == mode ? [] : ["All statements from \(book.firstOpenMonth) on become \(mode)."],
-            call: PortalCall(.patch, "prices", body: ["mode": .string(mode)]), fields: ["mode": .string(mode)])
+            call: PortalCall(.patch, "prices", body: PriceBookEdit(mode: mode)),
+            fields: ["mode": .string(mode.rawValue)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -213,18 +217,20 @@ struct PriceCurrency: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws {
-        guard code.count == 3, code.allSatisfy({ $0.isASCII && $0.isLetter }) else {
+        guard Currency(code) != nil else {
             throw ValidationError("'\(code)' is not a valid currency code, such as EUR")
         }
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let (old, new) = (try await portal.priceBookToChange().currency, code.uppercased())
+        guard let new = Currency(code) else { return }
+        let old = try await portal.priceBookToChange().currency
         let change = PortalChange(
             verb: ("set", "set"), object: "the currency to \(new)",
             consequences: old == new
                 ? [] : ["Prices, budgets and corrections are not converted from \(old) to \(new)."],
-            call: PortalCall(.patch, "prices", body: ["currency": .string(new)]), fields: ["currency": .string(new)])
+            call: PortalCall(.patch, "prices", body: PriceBookEdit(currency: new)),
+            fields: ["currency": .string("\(new)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

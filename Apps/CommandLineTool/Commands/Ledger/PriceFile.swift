@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import Ledger
+import PortalAPI
 import Text
 
 /// Plans as people keep them in YAML or JSON, with all money in major units. Its document reads back as a file.
@@ -8,7 +10,7 @@ struct PriceFile: Report {
     /// The decimal places of the portal's prices.
     private static let priceDigitCount = 9
 
-    let plans: [PortalPlan]
+    let plans: [WrittenPlan]
     let money: Money
 
     var document: JSONValue {
@@ -39,7 +41,7 @@ struct PriceFile: Report {
 
 extension PriceFile {
     /// Checks the form, the meters and the numbers. The portal checks names, units and the order of tiers.
-    init(_ path: String, for book: PortalPriceBook, in context: CommandEnvironment) throws {
+    init(_ path: String, for book: PriceBookView, in context: CommandEnvironment) throws {
         let money = book.money
         let documents = try DeclaredFiles(in: context).documents(in: [path])
         guard documents.count == 1 else {
@@ -56,9 +58,9 @@ extension PriceFile {
         self.init(plans: try plans.map { try Self.plan($0, for: book) }, money: money)
     }
 
-    private static func plan(_ value: FileValue, for book: PortalPriceBook) throws -> PortalPlan {
+    private static func plan(_ value: FileValue, for book: PriceBookView) throws -> WrittenPlan {
         let fields = try value.fields("a plan", ["name", "minimum", "rates"])
-        return PortalPlan(
+        return WrittenPlan(
             name: try value.required("name", among: fields).text("name"),
             minimum: try fields["minimum"].map { try minimum($0, of: book.money) } ?? 0,
             rates: try fields["rates"]?.list("rates").map { try rate($0, for: book) } ?? [])
@@ -73,28 +75,29 @@ extension PriceFile {
             "the minimum '\(text)' is ambiguous: write \(money.decimal(amount)) or \(money.decimal(whole))")
     }
 
-    private static func rate(_ value: FileValue, for book: PortalPriceBook) throws -> PortalPlan.Rate {
+    private static func rate(_ value: FileValue, for book: PriceBookView) throws -> WrittenPlan.Rate {
         let fields = try value.fields("a rate", ["meter", "unit", "price", "tiers"])
         guard (fields["price"] == nil) != (fields["tiers"] == nil) else {
             throw value.wrong("a rate has either 'price' or 'tiers'")
         }
         let meter = try value.required("meter", among: fields).text("meter")
-        guard var rate = book.builtInRates.first(where: { $0.meter.lowercased() == meter.lowercased() }) else {
-            let meters = book.builtInRates.map(\.meter).joined(separator: ", ")
+        let builtInRates = book.builtInRates.map { WrittenPlan.Rate($0) }
+        guard var rate = builtInRates.first(where: { $0.meter.lowercased() == meter.lowercased() }) else {
+            let meters = builtInRates.map(\.meter).joined(separator: ", ")
             throw value.wrong("'\(meter)' is not a meter", advice: "There are \(meters).")
         }
         if let unit = try fields["unit"]?.text("unit"), unit.lowercased() != rate.unit.lowercased() { rate.unit = unit }
-        let flat = try fields["price"].map { [PortalPlan.Tier(from: 0, price: try price($0, of: book.money))] }
+        let flat = try fields["price"].map { [WrittenPlan.Tier(from: 0, price: try price($0, of: book.money))] }
         rate.tiers = try flat ?? fields["tiers"]?.list("tiers").map { try tier($0, of: book.money) } ?? []
         return rate
     }
 
-    private static func tier(_ value: FileValue, of money: Money) throws -> PortalPlan.Tier {
+    private static func tier(_ value: FileValue, of money: Money) throws -> WrittenPlan.Tier {
         let fields = try value.fields("a tier", ["from", "price"])
         guard let from = Int64(try fields["from"]?.text("from") ?? "0") else {
             throw value.wrong("'from' has to be a whole number without separators")
         }
-        return PortalPlan.Tier(from: from, price: try price(value.required("price", among: fields), of: money))
+        return WrittenPlan.Tier(from: from, price: try price(value.required("price", among: fields), of: money))
     }
 
     private static func price(_ value: FileValue, of money: Money) throws -> String {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 import Text
 import Transport
+import Usage
 
 struct StatementCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -74,7 +76,7 @@ struct StatementShow: ParsableCommand, PortalCommand {
             return
         }
         // The ledger calls a topic a product.
-        let statement: Verbatim<PortalStatement> = try await portal.call(
+        let statement: Verbatim<StatementView> = try await portal.call(
             PortalCall(.get, steps, query: [("by", by == .topic ? "product" : by?.rawValue)]))
         try context.show(StatementReport(statement: statement, grouping: by), as: outputOptions.output)
     }
@@ -94,7 +96,7 @@ struct StatementList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let bills: [Verbatim<PortalBill>] = try await portal.list("tenants", portal.tenant(tenant.name), "statements")
+        let bills: [Verbatim<BillView>] = try await portal.list("tenants", portal.tenant(tenant.name), "statements")
         try context.show(
             Listing(name: "statements", rows: bills, whenEmpty: "there are no statements"), as: outputOptions.output)
     }
@@ -122,7 +124,7 @@ struct StatementAll: ParsableCommand, PortalCommand {
         guard try await !export.maybePrint(steps, of: portal, besides: outputOptions.output, in: context) else {
             return
         }
-        let all: Verbatim<PortalBills> = try await portal.call(PortalCall(.get, steps, query: []))
+        let all: Verbatim<AllStatements> = try await portal.call(PortalCall(.get, steps, query: []))
         try context.show(all, as: outputOptions.output)
     }
 }
@@ -143,7 +145,7 @@ struct StatementBalance: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let balance: Verbatim<PortalTrialBalance> = try await portal.call(PortalCall(.get, "trial-balance", "\(month)"))
+        let balance: Verbatim<TrialBalance> = try await portal.call(PortalCall(.get, "trial-balance", "\(month)"))
         try context.show(balance, as: outputOptions.output)
     }
 }
@@ -186,16 +188,16 @@ struct StatementCorrect: ParsableCommand, PortalCommand {
         let amount = try money.amount(refund ?? charge ?? "")
         guard amount > 0 else { throw Failure.usage("a correction has to be more than 0") }
         try await portal.perform(PortalCall(.get, "tenants", tenant, "statements", "\(Month.current)"))
-        let signed = JSONValue.integer(refund == nil ? amount : -amount)
+        let signed = refund == nil ? amount : -amount
         let correction = "a \(refund == nil ? "charge" : "refund") of \(money.text(amount)) to \(tenant)"
         let change = PortalChange(
             verb: ("post", "posted"), object: correction,
             consequences: ["Only another correction can undo \(correction)."],
             call: PortalCall(
                 .post, "tenants", tenant, "corrections",
-                body: ["amount": signed, "reason": .string(reason), "corrects": .string("\(month)")]),
+                body: NewCorrection(amount: signed, reason: reason, corrects: month)),
             fields: [
-                "tenant": .string(tenant), "amount": signed, "currency": .string(money.currency),
+                "tenant": .string(tenant), "amount": .integer(signed), "currency": .string(money.currency),
                 "corrects": .string("\(month)"),
             ])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)

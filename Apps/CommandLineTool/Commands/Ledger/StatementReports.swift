@@ -1,39 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Ledger
+import PortalAPI
 import Text
+import Usage
 
-struct PortalShare: Decodable {
-    var name: String
-    var amount: Int64
-}
+extension StatementView: Priced {}
 
-struct PortalStatement: Decodable, Priced {
-    struct Line: Decodable {
-        var description, topic, application, unit: String
-        var quantity, amount: Int64
-
-        var quantityText: String {
-            switch unit {
-            case "": ""
-            case "bytes": Units.bytes(quantity)
-            case "byte-hours": "\(Units.bytes(quantity))·h"
-            case "partition-seconds": "\(Units.fixed(Double(quantity) / 3600, digits: 1)) h"
-            default: Units.count(quantity)
-            }
+extension StatementView.Line {
+    fileprivate var quantityText: String {
+        switch unit {
+        case "": ""
+        case "bytes": Units.bytes(quantity)
+        case "byte-hours": "\(Units.bytes(quantity))·h"
+        case "partition-seconds": "\(Units.fixed(Double(quantity) / 3600, digits: 1)) h"
+        default: Units.count(quantity)
         }
     }
-
-    var tenant, month, state, costCentre, plan, mode, currency: String
-    var hasDefaultPrices: Bool
-    var minorDigits: Int
-    var sum: Int64
-    var lines: [Line]
-    var groups: [PortalShare]
-    var warnings: [String]
 }
 
 struct StatementReport: Report {
-    let statement: Verbatim<PortalStatement>
+    let statement: Verbatim<StatementView>
     /// nil for every line.
     let grouping: StatementShow.Grouping?
 
@@ -54,7 +41,10 @@ struct StatementReport: Report {
         let statement = statement.value
         if let grouping { return statement.table(of: statement.groups, by: grouping.rawValue.uppercased()) }
         return Table(
-            [.text("ITEM"), .text("TOPIC"), .text("APPLICATION"), .number("QUANTITY"), .number(statement.currency)],
+            [
+                .text("ITEM"), .text("TOPIC"), .text("APPLICATION"), .number("QUANTITY"),
+                .number("\(statement.currency)"),
+            ],
             statement.lines.map {
                 [
                     Cell($0.description), Cell($0.topic), Cell($0.application), Cell($0.quantityText),
@@ -64,31 +54,18 @@ struct StatementReport: Report {
     }
 }
 
-/// The sum of one statement.
-struct PortalBill: TableRow, Priced {
-    var tenant, month, state, costCentre, plan, currency: String
-    var minorDigits: Int
-    var sum: Int64
-
+extension BillView: TableRow, Priced {
     static let columns: [Column] = [.text("MONTH"), .text("STATE"), .text("PLAN"), .number("SUM")]
-    var cells: [Cell] { [Cell(month), Cell(state), Cell(plan), Cell(money.text(sum))] }
+    var cells: [Cell] { ["\(month)", Cell(state.rawValue), Cell(plan), Cell(money.text(sum))] }
 }
 
-/// The sums of all tenants in one month.
-struct PortalBills: Tabular, Priced {
-    var month, state, mode, currency: String
-    var minorDigits: Int
-    var sum: Int64
-    var tenants: [PortalBill]
-    var costCentres: [PortalShare]
-    var warnings: [String]
-
+extension AllStatements: Tabular, Priced {
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
         facts.add("month", "\(month), \(state), \(mode)")
         facts.add("sum", Cell(money.text(sum), .bold))
         let tenants = Table(
-            [.text("TENANT"), .text("COST CENTRE"), .text("PLAN"), .number(currency)],
+            [.text("TENANT"), .text("COST CENTRE"), .text("PLAN"), .number("\(currency)")],
             tenants.sorted { ($0.costCentre, $0.tenant) < ($1.costCentre, $1.tenant) }.map {
                 [Cell($0.tenant), Cell($0.costCentre), Cell($0.plan), cell($0.sum)]
             })
@@ -98,18 +75,7 @@ struct PortalBills: Tabular, Priced {
     }
 }
 
-struct PortalTrialBalance: Tabular, Priced {
-    struct Account: Decodable {
-        var account: String
-        var debit, credit: Int64
-    }
-
-    var month, state, currency: String
-    var minorDigits: Int
-    var debit, credit: Int64
-    var accounts: [Account]
-    var warnings: [String]
-
+extension TrialBalance: Tabular, Priced {
     func lines(on terminal: Terminal) -> [String] {
         let table = Table(
             [.text("ACCOUNT"), .number("DEBIT"), .number("CREDIT")],
@@ -120,9 +86,9 @@ struct PortalTrialBalance: Tabular, Priced {
 }
 
 extension Priced {
-    fileprivate func table(of shares: [PortalShare], by title: String) -> Table {
+    fileprivate func table(of shares: [ShareView], by title: String) -> Table {
         Table(
-            [.text(title), .number(currency)],
+            [.text(title), .number("\(currency)")],
             shares.map { [Cell($0.name.isEmpty ? "(none)" : $0.name), cell($0.amount)] })
     }
 }

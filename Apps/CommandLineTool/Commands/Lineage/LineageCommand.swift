@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 
 struct LineageCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -48,10 +49,10 @@ struct LineageCommand: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let topic, !openlineage else { return try await printEvents(of: portal, in: context) }
         if impact {
-            let impact: Verbatim<PortalImpact> = try await portal.call(call("impact", of: topic))
+            let impact: Verbatim<ImpactBody> = try await portal.call(call("impact", of: topic))
             try context.show(impact, as: outputOptions.output)
         } else {
-            let lineage: Verbatim<PortalLineage> = try await portal.call(call("lineage", of: topic))
+            let lineage: Verbatim<LineageBody> = try await portal.call(call("lineage", of: topic))
             try context.show(lineage, as: outputOptions.output)
         }
     }
@@ -66,7 +67,7 @@ struct LineageCommand: ParsableCommand, PortalCommand {
         // A mistyped topic must not look like one that no application uses.
         if let topic { try await portal.perform(PortalCall(.get, "topics", topic, query: environment.query)) }
         let query: KeyValuePairs = ["environment": environment.environment, "days": "\(days)", "namespace": namespace]
-        let account: PortalAccount = try await portal.call(PortalCall(.get, "me"))
+        let account: Me = try await portal.call(PortalCall(.get, "me"))
         var events: [Verbatim<JobEvent>] = []
         if account.isPlatformAdmin {
             events = try await portal.list("openlineage", query: query)

@@ -1,30 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
+
 private let truncation = ["The graph is too large for one answer, so its farthest parts are left out."].asWarnings
 
-struct PortalLineage: Tabular {
-    struct Node: Decodable { var id, kind, name: String }
-
-    /// Points the way that the data goes.
-    struct Edge: Decodable {
-        var from, to, lastSeen: String
-        var groups: [String]
-        /// nil if the account may not see them.
-        var bytes, records: Int64?
-    }
-
-    struct Graph: Decodable {
-        /// The first is the topic itself.
-        var nodes: [Node]
-        var edges: [Edge]
-        var isTruncated: Bool
-    }
-
+extension LineageBody: Tabular {
     /// Many clients share these names, so what one of them reads says nothing about what another writes.
     private static let crowds = ["application:ANONYMOUS", "application:(unknown)"]
-
-    var topic, from, to: String
-    var graph: Graph
 
     func lines(on terminal: Terminal) -> [String] {
         let sources = tree("COMES FROM", near: \.to, far: \.from).section(on: terminal)
@@ -36,7 +18,8 @@ struct PortalLineage: Tabular {
     }
 
     /// Follows the edges from their `near` to their `far` end. A node that is reached again is not followed again.
-    private func tree(_ title: String, near: KeyPath<Edge, String>, far: KeyPath<Edge, String>) -> Table {
+    private func tree(_ title: String, near: KeyPath<LineageArrow, String>, far: KeyPath<LineageArrow, String>) -> Table
+    {
         var table = Table([.text(title), .text("GROUPS"), .number("RECORDS"), .number("BYTES"), .number("LAST SEEN")])
         let nodes = Dictionary(graph.nodes.map { ($0.id, $0) }) { first, _ in first }
         let edges = Dictionary(grouping: graph.edges) { $0[keyPath: near] }
@@ -48,7 +31,7 @@ struct PortalLineage: Tabular {
             for (index, edge) in branches.enumerated() {
                 guard let node = nodes[edge[keyPath: far]] else { continue }
                 let (isLast, isRepeated) = (index == branches.count - 1, followed.contains(node.id))
-                let name = "\(node.kind == "topic" ? "topic" : "app") \(node.name)\(isRepeated ? " (above)" : "")"
+                let name = "\(node.kind == .topic ? "topic" : "app") \(node.name)\(isRepeated ? " (above)" : "")"
                 table.add([
                     "\(indentation)\(isLast ? "└─" : "├─") \(name)", Cell(edge.groups.joined(separator: ", ")),
                     Cell(edge.records.map(Units.count) ?? "-"), Cell(edge.bytes.map(Units.bytes) ?? "-"),
@@ -63,49 +46,29 @@ struct PortalLineage: Tabular {
     }
 }
 
-/// What depends on a topic.
-struct PortalImpact: Tabular {
-    struct Producer: TableRow {
-        var application, lastSeen: String
+extension AffectedConsumer: TableRow {
+    static let columns: [Column] = [.text("GETS NO DATA"), .text("READS"), .number("HOPS"), .number("LAST SEEN")]
+    var cells: [Cell] { [Cell(application), Cell(reads), Cell(count: Int64(hops)), Cell(ago: lastSeen)] }
+}
 
-        static let columns: [Column] = [.text("CANNOT WRITE"), .number("LAST SEEN")]
-        var cells: [Cell] { [Cell(application), Cell(ago: lastSeen)] }
-    }
+extension AffectedTopic: TableRow {
+    static let columns: [Column] = [.text("RUNS DRY"), .text("WRITTEN BY"), .number("HOPS"), .number("LAST SEEN")]
+    var cells: [Cell] { [Cell(name), Cell(writtenBy), Cell(count: Int64(hops)), Cell(ago: lastSeen)] }
+}
 
-    struct Consumer: TableRow {
-        var application, reads, lastSeen: String
-        var hops: Int64
+extension AffectedTenant: TableRow {
+    static let columns: [Column] = [.text("TENANT TO TELL"), .text("CONTACT")]
+    var cells: [Cell] { [Cell(name), Cell(contact)] }
+}
 
-        static let columns: [Column] = [.text("GETS NO DATA"), .text("READS"), .number("HOPS"), .number("LAST SEEN")]
-        var cells: [Cell] { [Cell(application), Cell(reads), Cell(count: hops), Cell(ago: lastSeen)] }
-    }
-
-    struct Topic: TableRow {
-        var name, writtenBy, lastSeen: String
-        var hops: Int64
-
-        static let columns: [Column] = [.text("RUNS DRY"), .text("WRITTEN BY"), .number("HOPS"), .number("LAST SEEN")]
-        var cells: [Cell] { [Cell(name), Cell(writtenBy), Cell(count: hops), Cell(ago: lastSeen)] }
-    }
-
-    struct Tenant: TableRow {
-        var name, contact: String
-
-        static let columns: [Column] = [.text("TENANT TO TELL"), .text("CONTACT")]
-        var cells: [Cell] { [Cell(name), Cell(contact)] }
-    }
-
-    var topic: String
-    var producers: [Producer]
-    var consumers: [Consumer]
-    var topics: [Topic]
-    var tenants: [Tenant]
-    var isTruncated: Bool
-
+extension ImpactBody: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         guard !producers.isEmpty || !consumers.isEmpty else { return ["no client was seen using \(topic.printable)"] }
+        let writers = Table(
+            [.text("CANNOT WRITE"), .number("LAST SEEN")],
+            producers.map { [Cell($0.application), Cell(ago: $0.lastSeen)] })
         return .sections(
-            ["If \(topic.printable) goes:"], producers.lines(on: terminal), consumers.lines(on: terminal),
+            ["If \(topic.printable) goes:"], writers.section(on: terminal), consumers.lines(on: terminal),
             topics.lines(on: terminal), tenants.lines(on: terminal), isTruncated ? truncation : [])
     }
 }

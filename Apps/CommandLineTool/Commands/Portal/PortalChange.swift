@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
 import Text
 
 /// A change through the portal that can be tried with `--dry-run`.
@@ -32,7 +33,7 @@ extension PortalSession {
     /// The tenant that the user has named, or else the only one that the account belongs to.
     func tenant(_ named: String?) async throws -> String {
         if let named { return named }
-        let names = try await call(PortalCall(.get, "me"), as: PortalAccount.self).tenants.map(\.tenant)
+        let names = try await call(PortalCall(.get, "me"), as: Me.self).tenants.map(\.tenant)
         guard names.count == 1 else {
             throw Failure.usage(
                 "name a tenant: you belong to \(names.isEmpty ? "none" : names.sorted().joined(separator: ", "))")

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import PortalAPI
 import Text
 import Transport
 
@@ -100,7 +101,7 @@ struct PortalRegister: ParsableCommand, ToolCommand {
         try await portal.perform(
             PortalCall(
                 .post, "accounts",
-                body: ["name": .string(name ?? email), "email": .string(email), "password": .string(password)]))
+                body: NewAccount(name: name ?? email, email: email, password: password)))
         try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
@@ -133,18 +134,12 @@ struct PortalToken: ParsableCommand, ToolCommand {
 }
 
 extension PortalSession {
-    private struct NewToken: Decodable { let token: String }
-
     fileprivate func newToken(
         _ email: String, _ password: String, label: String, expires: String? = nil
     ) async throws -> String {
+        let login = PortalAPI.Login(email: email, password: password, label: label)
         let answer: NewToken = try await call(
-            PortalCall(
-                .post, "tokens",
-                body: [
-                    "email": .string(email), "password": .string(password), "label": .string(label),
-                    "expires": .optional(expires),
-                ]))
+            PortalCall(.post, "tokens", body: login).adding(unchecked: ["expires": .optional(expires)]))
         return answer.token
     }
 

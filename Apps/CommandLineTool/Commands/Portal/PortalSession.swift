@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import PortalAPI
 import Transport
 
 /// Requests to a portal in the name of one account.
@@ -127,6 +128,7 @@ struct PortalSession: Sendable {
     }
 }
 
+/// A `List` whose items need not be bodies, such as `Verbatim` ones.
 private struct PortalList<Item: Decodable>: Decodable {
     let items: [Item]
     let next: String?
@@ -137,18 +139,13 @@ extension HTTPResponse {
 }
 
 extension Failure {
-    /// What the portal says of a request that it refused (RFC 9457).
-    private struct Problem: Decodable {
-        let detail: String
-        let validValue: String?
-    }
-
     /// Returns nil for a successful response.
     ///
     /// - Parameter isKnown: Whether the request carried a token.
     fileprivate init?(_ answer: HTTPResponse, from url: String, isKnown: Bool) {
         guard !(200..<300).contains(answer.status) else { return nil }
-        guard answer.isProblem, let problem = try? JSONDecoder().decode(Problem.self, from: Data(answer.body)) else {
+        guard answer.isProblem, let problem = try? JSONDecoder().decode(ProblemDetails.self, from: Data(answer.body))
+        else {
             self.init(
                 "\(url) answers with status \(answer.status), as no portal does", advice: ["Name yours: --portal URL"])
             return

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Text
+import PortalAPI
 
 /// A topic in one of the portal's environments.
 struct PortalTopicArgument: ParsableArguments {
@@ -11,7 +11,7 @@ struct PortalTopicArgument: ParsableArguments {
     @OptionGroup var environment: EnvironmentOptions
 
     /// - Parameter steps: The path below the topic.
-    func call(_ method: PortalCall.Method, _ steps: String..., body: JSONValue? = nil) -> PortalCall {
+    func call(_ method: PortalCall.Method, _ steps: String..., body: (any APIBody)? = nil) -> PortalCall {
         PortalCall(method, ["topics", name] + steps, query: [("environment", environment.environment)], body: body)
     }
 }

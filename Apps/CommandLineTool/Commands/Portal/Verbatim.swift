@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import PortalAPI
 import Primitives
 import Text
 
@@ -77,12 +78,8 @@ extension Cell {
     init(count: Int64, _ style: TextStyle = .plain) { self.init(Units.count(count), count == 0 ? .plain : style) }
 
     /// How long ago a time of the portal was.
-    init(ago time: String) {
-        guard let then = TimeText.parse(time) else {
-            self.init(time)
-            return
-        }
-        let milliseconds = Int64(Date.now.timeIntervalSince1970 * 1000) - then.rawValue
+    init(ago moment: Moment) {
+        let milliseconds = Date.timestamp.rawValue - moment.timestamp.rawValue
         self.init(milliseconds < 60_000 ? "just now" : "\(Units.duration(milliseconds: milliseconds)) ago")
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 import Text
 
 struct RequestCommand: ParsableCommand {
@@ -33,14 +35,14 @@ struct RequestList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let requests: [PortalRequest] = try await portal.list("requests")
+        let requests: [RequestView] = try await portal.list("requests")
         try context.show(
-            RequestListReport(requests: requests.filter { all || $0.state == "open" }), as: outputOptions.output)
+            RequestListReport(requests: requests.filter { all || $0.state == .open }), as: outputOptions.output)
     }
 }
 
 private struct RequestListReport: Report {
-    let requests: [PortalRequest]
+    let requests: [RequestView]
 
     var document: JSONValue { ["requests": .array(requests.map(\.document))] }
 
@@ -48,30 +50,32 @@ private struct RequestListReport: Report {
         guard !requests.isEmpty else { return ["no requests"] }
         var table = Table([.text("REQUEST"), .text("STATE"), .text("WHAT"), .text("WHY"), .text("ASKED BY")])
         for request in requests {
-            let state = request.awaitsMe ? Cell("you decide", .warning) : Cell(request.state)
+            let state = request.awaitsMe ? Cell("you decide", .warning) : Cell(request.state.rawValue)
             table.add([Cell(request.id), state, Cell(request.wish), Cell(request.purpose), Cell(request.createdBy)])
         }
         return table.lines(on: terminal)
     }
 }
 
-extension PortalRequest {
+extension RequestView {
     /// What is asked for, in words.
     fileprivate var wish: String {
         guard let application, let operation else {
             return "topic \(topic), though: \((violations ?? []).joined(separator: "; "))"
         }
-        return "\(application) \(operation)s \(topic)" + (expires.map { " until \($0)" } ?? "")
+        return "\(application) \(operation)s \(topic)" + (expires.map { " until \($0.text)" } ?? "")
     }
 
     fileprivate var document: JSONValue {
         [
-            "id": .string(id), "environment": .string(environment), "state": .string(state), "topic": .string(topic),
+            "id": .string(id), "environment": .string(environment), "state": .string(state.rawValue),
+            "topic": .string(topic),
             "application": .optional(application),
-            "operation": .optional(operation), "expires": .optional(expires), "violations": .strings(violations ?? []),
+            "operation": .optional(operation?.rawValue), "expires": .optional(expires?.text),
+            "violations": .strings(violations ?? []),
             "tenant": .string(tenant), "purpose": .string(purpose), "createdBy": .string(createdBy),
-            "createdAt": .string(createdAt), "awaitsMe": .boolean(awaitsMe), "decidedBy": .optional(decidedBy),
-            "decidedAt": .optional(decidedAt), "reason": .optional(reason),
+            "createdAt": .string(createdAt.text), "awaitsMe": .boolean(awaitsMe), "decidedBy": .optional(decidedBy),
+            "decidedAt": .optional(decidedAt?.text), "reason": .optional(reason),
         ]
     }
 }
@@ -109,9 +113,9 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let state: PortalRequestState = try await portal.call(
+        let state: RequestState = try await portal.call(
             .access(
-                of: application, to: topic, write ? "write" : "read", purpose: purpose, expires: expires,
+                of: application, to: topic, write ? .write : .read, purpose: purpose, expires: expires,
                 in: environment.environment))
         try context.show(RequestStateReport(requests: [state]), as: outputOptions.output)
     }
@@ -119,23 +123,20 @@ struct RequestAccess: ParsableCommand, PortalCommand {
 
 extension PortalCall {
     static func access(
-        of application: String, to topic: String, _ operation: String, purpose: String, expires: String?,
+        of application: String, to topic: String, _ operation: TopicAccess.Operation, purpose: String, expires: String?,
         in environment: String?
     ) -> PortalCall {
-        PortalCall(
-            .post, "topics", topic, "access", query: ["environment": environment],
-            body: [
-                "application": .string(application), "operation": .string(operation), "purpose": .string(purpose),
-                "expires": .optional(expires),
-            ])
+        let wish = AccessWish(application: application, operation: operation, purpose: purpose)
+        return PortalCall(.post, "topics", topic, "access", query: ["environment": environment], body: wish)
+            .adding(unchecked: ["expires": .optional(expires)])
     }
 }
 
 private struct RequestStateReport: Report {
-    let requests: [PortalRequestState]
+    let requests: [RequestState]
 
     var document: JSONValue {
-        ["requests": .array(requests.map { ["request": .string($0.request), "state": .string($0.state)] })]
+        ["requests": .array(requests.map { ["request": .string($0.request), "state": .string($0.state.rawValue)] })]
     }
 
     func lines(on terminal: Terminal) -> [String] {
@@ -156,11 +157,11 @@ struct DecisionOptions: ParsableArguments {
     fileprivate func decide(
         _ verb: String, _ portal: PortalSession, as format: OutputFormat, in context: CommandEnvironment
     ) async throws {
-        var states: [PortalRequestState] = []
+        var states: [RequestState] = []
         for request in requests {
             states.append(
                 try await portal.call(
-                    PortalCall(.post, "requests", request, verb, body: ["reason": .optional(reason)])))
+                    PortalCall(.post, "requests", request, verb, body: Decision(reason: reason))))
         }
         try context.show(RequestStateReport(requests: states), as: format)
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 
 struct IdleCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -23,7 +25,7 @@ struct IdleCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let things: [Verbatim<IdleThing>] = try await portal.list(
+        let things: [Verbatim<IdleItem>] = try await portal.list(
             "idle",
             query: [
                 "environment": environment.environment, "tenant": tenant, "days": "\(age.count / 86_400)",
@@ -51,19 +53,12 @@ extension WholeSeconds {
     }
 }
 
-private struct IdleThing: TableRow {
-    var kind, name: String
-    var idleSeconds: Int64
-    /// nil for a topic, which is retired instead.
-    var command: String?
-    /// Present for a topic that is being retired.
-    var step: String?
-
+extension IdleItem: TableRow {
     static let columns: [Column] = [.text("KIND"), .text("NAME"), .number("IDLE FOR"), .text("TO REMOVE IT")]
     var cells: [Cell] {
         [
-            Cell(kind), Cell(name), Cell(Units.duration(milliseconds: idleSeconds * 1000)),
-            Cell(step.map { "being retired: \($0)" } ?? command ?? "myelin retire start \(name.quoted)"),
+            Cell(kind.rawValue), Cell(name), Cell(Units.duration(milliseconds: idleSeconds * 1000)),
+            Cell(step.map { "being retired: \($0.rawValue)" } ?? command ?? "myelin retire start \(name.quoted)"),
         ]
     }
 }

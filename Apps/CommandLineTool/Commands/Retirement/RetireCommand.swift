@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
-import Text
+import PortalAPI
+import Tenancy
 
 struct RetireCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -37,7 +38,7 @@ struct RetireList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let all: [Verbatim<PortalRetirement>] = try await portal.list("retirements", query: ["tenant": tenant])
+        let all: [Verbatim<RetirementItem>] = try await portal.list("retirements", query: ["tenant": tenant])
         try context.show(
             Listing(name: "retirements", rows: all, whenEmpty: "no topic is being retired"), as: outputOptions.output)
     }
@@ -90,12 +91,11 @@ struct RetireStart: ParsableCommand, RetirementChange {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func change(after history: [PortalRetirement]) throws -> PortalChange {
+    func change(after history: [RetirementItem]) throws -> PortalChange {
         if history.contains(where: \.isUnderWay) { throw Failure("\(topic.name) is being retired already") }
-        let schedule: JSONValue = [
-            "askedSeconds": .optional(asked?.count), "readOnlySeconds": .optional(readOnly?.count),
-            "hiddenSeconds": .optional(hidden?.count), "archiveSeconds": .optional(archive?.count),
-        ]
+        let schedule = NewRetirement(
+            askedSeconds: asked?.count, readOnlySeconds: readOnly?.count, hiddenSeconds: hidden?.count,
+            archiveSeconds: archive?.count)
         return change(
             ("begin", "began"), "to retire \(topic.name)", topic.call(.post, "retirement", body: schedule),
             warning: "Unless it is used or kept, topic \(topic.name) is archived and deleted after the last step.")
@@ -116,15 +116,15 @@ struct RetireAdvance: ParsableCommand, RetirementChange {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func change(after history: [PortalRetirement]) throws -> PortalChange {
-        let step = try PortalRetirement.underWay(history.first, of: topic.name).step
-        guard let next = PortalRetirement.steps.drop(while: { $0 != step }).dropFirst().first else {
+    func change(after history: [RetirementItem]) throws -> PortalChange {
+        let step = try RetirementItem.underWay(history.first, of: topic.name).step
+        guard let next = Retirement.Step.watched.drop(while: { $0 != step }).dropFirst().first else {
             throw Failure("\(topic.name) is deleted as soon as its archive is complete")
         }
         return change(
-            ("advance", "advanced"), "the retirement of \(topic.name) to \(next)",
+            ("advance", "advanced"), "the retirement of \(topic.name) to \(next.rawValue)",
             topic.call(.post, "retirement", "advance"),
-            warning: next == "archiving"
+            warning: next == .archiving
                 ? "This archives topic \(topic.name) and deletes it."
                 : "Clients of topic \(topic.name) get less time to show themselves.")
     }
@@ -144,8 +144,8 @@ struct RetireKeep: ParsableCommand, RetirementChange {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func change(after history: [PortalRetirement]) throws -> PortalChange {
-        _ = try PortalRetirement.underWay(history.first, of: topic.name)
+    func change(after history: [RetirementItem]) throws -> PortalChange {
+        _ = try RetirementItem.underWay(history.first, of: topic.name)
         return change(("keep", "kept"), "topic \(topic.name)", topic.call(.post, "retirement", "keep"))
     }
 }
@@ -166,8 +166,8 @@ struct RetireRestore: ParsableCommand, RetirementChange {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func change(after history: [PortalRetirement]) throws -> PortalChange {
-        guard history.contains(where: { $0.step == "deleted" }) else {
+    func change(after history: [RetirementItem]) throws -> PortalChange {
+        guard history.contains(where: { $0.step == .deleted }) else {
             throw Failure("there is no archive of a deleted topic \(topic.name)")
         }
         return change(("begin", "began"), "to restore \(topic.name)", topic.call(.post, "retirement", "restore"))
@@ -188,8 +188,8 @@ struct RetirePurge: ParsableCommand, RetirementChange {
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
-    func change(after history: [PortalRetirement]) throws -> PortalChange {
-        guard history.contains(where: { ["deleted", "restored"].contains($0.step) }) else {
+    func change(after history: [RetirementItem]) throws -> PortalChange {
+        guard history.contains(where: { [.deleted, .restored].contains($0.step) }) else {
             throw Failure("there is no archive of \(topic.name)")
         }
         return change(

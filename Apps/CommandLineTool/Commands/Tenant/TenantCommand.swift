@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 import Text
 
 struct TenantCommand: ParsableCommand {
@@ -32,15 +34,15 @@ struct TenantList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenants = try await portal.list("tenants", of: PortalTenant.self)
-        let account: PortalAccount = try await portal.call(PortalCall(.get, "me"))
-        let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role) }) { first, _ in first }
+        let tenants = try await portal.list("tenants", of: TenantView.self)
+        let account: Me = try await portal.call(PortalCall(.get, "me"))
+        let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role.rawValue) }) { first, _ in first }
         try context.show(TenantListReport(tenants: tenants, roles: roles), as: outputOptions.output)
     }
 }
 
 private struct TenantListReport: Report {
-    let tenants: [PortalTenant]
+    let tenants: [TenantView]
     /// The account's role in each tenant.
     let roles: [String: String]
 
@@ -63,7 +65,7 @@ private struct TenantListReport: Report {
     }
 }
 
-extension PortalTenant {
+extension TenantView {
     var fields: [JSONMember] {
         [
             .init("name", .string(name)), .init("contact", .string(contact)), .init("costCentre", .string(costCentre)),
@@ -79,12 +81,6 @@ struct TenantFactOptions: ParsableArguments {
 
     @Option(help: ArgumentHelp("Where its costs go.", valueName: "text"))
     var costCentre: String?
-
-    var fields: [JSONMember] {
-        [("contact", contact), ("costCentre", costCentre)].compactMap { name, value in
-            value.map { .init(name, .string($0)) }
-        }
-    }
 }
 
 struct TenantCreate: ParsableCommand, PortalCommand {
@@ -105,8 +101,9 @@ struct TenantCreate: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: PortalTenant = try await portal.call(
-            PortalCall(.post, "tenants", body: .object([.init("name", .string(name))] + facts.fields)))
+        let tenant: TenantView = try await portal.call(
+            PortalCall(
+                .post, "tenants", body: NewTenant(name: name, costCentre: facts.costCentre, contact: facts.contact)))
         try context.show(
             Sentence("created tenant \(name)", .object(tenant.fields + [.init("created", true)])),
             as: outputOptions.output)
@@ -130,12 +127,14 @@ struct TenantAlter: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws {
-        if facts.fields.isEmpty { throw ValidationError("Nothing to change: give --contact or --cost-centre") }
+        if facts.contact == nil, facts.costCentre == nil {
+            throw ValidationError("Nothing to change: give --contact or --cost-centre")
+        }
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: PortalTenant = try await portal.call(
-            PortalCall(.patch, "tenants", name, body: .object(facts.fields)))
+        let tenant: TenantView = try await portal.call(
+            PortalCall(.patch, "tenants", name, body: TenantEdit(costCentre: facts.costCentre, contact: facts.contact)))
         try context.show(
             Sentence("changed tenant \(name)", .object(tenant.fields + [.init("changed", true)])),
             as: outputOptions.output)

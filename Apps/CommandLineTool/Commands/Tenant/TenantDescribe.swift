@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
 import Text
 
 struct TenantDescribe: ParsableCommand, PortalCommand {
@@ -29,10 +31,10 @@ struct TenantDescribe: ParsableCommand, PortalCommand {
 }
 
 private struct TenantReport: Report {
-    let tenant: PortalTenant
-    let members: [PortalMember]
-    let applications: [PortalApplication]
-    let topics: [PortalTopic]
+    let tenant: TenantView
+    let members: [MemberView]
+    let applications: [ApplicationView]
+    let topics: [TopicItem]
 
     var document: JSONValue {
         .object(
@@ -60,8 +62,8 @@ private struct TenantReport: Report {
     }
 }
 
-extension PortalMember {
-    var document: JSONValue { ["email": .string(email), "role": .string(role)] }
+extension MemberView {
+    var document: JSONValue { ["email": .string(email), "role": .string(role.rawValue)] }
 }
 
 struct TenantMembers: ParsableCommand, PortalCommand {
@@ -93,22 +95,24 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         for member in set {
             try await portal.perform(
-                PortalCall(.put, "tenants", name, "members", member.key, body: ["role": .string(member.value)]))
+                PortalCall(.put, "tenants", name, "members", member.key).adding(unchecked: [
+                    "role": .string(member.value)
+                ]))
         }
         for email in remove { try await portal.perform(PortalCall(.delete, "tenants", name, "members", email)) }
-        let members: [PortalMember] = try await portal.list("tenants", name, "members")
+        let members: [MemberView] = try await portal.list("tenants", name, "members")
         try context.show(MemberListReport(members: members), as: outputOptions.output)
     }
 }
 
 private struct MemberListReport: Report {
-    let members: [PortalMember]
+    let members: [MemberView]
 
     var document: JSONValue { ["members": .array(members.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("MEMBER"), .text("ROLE")])
-        for member in members { table.add([Cell(member.email), Cell(member.role)]) }
+        for member in members { table.add([Cell(member.email), Cell(member.role.rawValue)]) }
         return table.lines(on: terminal)
     }
 }

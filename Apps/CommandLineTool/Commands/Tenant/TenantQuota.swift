@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 import Text
 
 struct TenantQuota: ParsableCommand, PortalCommand {
@@ -33,16 +34,15 @@ struct TenantQuota: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var report: TenantQuotaReport = try await portal.call(PortalCall(.get, "tenants", name))
-        let changes = zip(TenantQuotaReport.members, [produce, fetch, storage, partitions]).filter { $1 != nil }
+        var tenant: TenantView = try await portal.call(PortalCall(.get, "tenants", name))
+        let changes = zip(TenantQuotaReport.limits, [produce, fetch, storage, partitions]).filter { $1 != nil }
         if !changes.isEmpty {
-            var quota = report.quota ?? [:]
-            for (member, change) in changes { quota[member.name] = change?.limit }
-            report.quota = quota
-            let body = JSONValue.object(quota.sorted { $0.key < $1.key }.map { .init($0.key, .integer($0.value)) })
-            try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: body))
+            var quota = tenant.quota ?? Quota()
+            for (limit, change) in changes { quota[keyPath: limit.path] = change?.limit }
+            tenant.quota = quota
+            try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: quota))
         }
-        try context.show(report, as: outputOptions.output)
+        try context.show(TenantQuotaReport(tenant: tenant), as: outputOptions.output)
     }
 }
 
@@ -56,31 +56,34 @@ struct LimitArgument: ExpressibleByArgument, Sendable {
     }
 }
 
-private struct TenantQuotaReport: Report, Decodable {
-    /// The members of the portal's `quota`, in the order of the options.
-    static let members: [(name: String, title: String, shown: @Sendable (Int64) -> String)] = [
-        ("producedBytesPerSecond", "produce", { "\(Units.bytes($0))/s" }),
-        ("consumedBytesPerSecond", "fetch", { "\(Units.bytes($0))/s" }),
-        ("storedBytes", "storage", { Units.bytes($0) }), ("partitions", "partitions", { Units.count($0) }),
-    ]
+private struct TenantQuotaReport: Report {
+    typealias Limit = (path: WritableKeyPath<Quota, Int64?>, name: String, title: String, shown: (Int64) -> String)
 
-    let name: String
-    var quota: [String: Int64]?
-    let slowedToBytesPerSecond: Int64?
+    /// In the order of the options.
+    static var limits: [Limit] {
+        [
+            (\.producedBytesPerSecond, "producedBytesPerSecond", "produce", { "\(Units.bytes($0))/s" }),
+            (\.consumedBytesPerSecond, "consumedBytesPerSecond", "fetch", { "\(Units.bytes($0))/s" }),
+            (\.storedBytes, "storedBytes", "storage", { Units.bytes($0) }),
+            (\.partitions, "partitions", "partitions", { Units.count($0) }),
+        ]
+    }
+
+    let tenant: TenantView
 
     var document: JSONValue {
-        let numbers =
-            Self.members.map { ($0.name, quota?[$0.name]) } + [("slowedToBytesPerSecond", slowedToBytesPerSecond)]
-        return .object([.init("name", .string(name))] + numbers.map { .init($0, $1.map { .integer($0) } ?? .null) })
+        let limits = Self.limits.map { JSONMember($0.name, .optional(tenant.quota?[keyPath: $0.path])) }
+        let slowed = JSONMember("slowedToBytesPerSecond", .optional(tenant.slowedToBytesPerSecond))
+        return .object([JSONMember("name", .string(tenant.name))] + limits + [slowed])
     }
 
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
-        facts.add("tenant", Cell(name))
-        for member in Self.members {
-            facts.add(member.title, Cell(quota?[member.name].map(member.shown) ?? "unlimited"))
+        facts.add("tenant", Cell(tenant.name))
+        for limit in Self.limits {
+            facts.add(limit.title, Cell(tenant.quota?[keyPath: limit.path].map(limit.shown) ?? "unlimited"))
         }
-        if let rate = slowedToBytesPerSecond { facts.add("slowed to", Cell("\(Units.bytes(rate))/s")) }
+        if let rate = tenant.slowedToBytesPerSecond { facts.add("slowed to", Cell("\(Units.bytes(rate))/s")) }
         return facts.lines(on: terminal)
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Usage
 
 struct UsageCommand: ParsableCommand, PortalCommand {
     enum Grouping: String, CaseIterable, ExpressibleByArgument { case day, topic, application }
@@ -33,15 +35,17 @@ struct UsageCommand: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let tenant = try await portal.tenant(tenant.name)
-        let costs: Verbatim<PortalCosts> = try await portal.call(
+        let costs: Verbatim<CostsView> = try await portal.call(
             PortalCall(.get, "tenants", tenant, "costs", query: ["from": from, "to": to]))
         var report = UsageReport(tenant: tenant, grouping: by, costs: costs)
         var cursor: String?
         repeat {
-            let page: PortalUsage = try await portal.call(
+            let page: UsageView = try await portal.call(
                 PortalCall(
                     .get, "tenants", tenant, "usage",
-                    query: ["from": costs.from, "to": costs.to, "by": by == .day ? "day" : nil, "cursor": cursor]))
+                    query: [
+                        "from": "\(costs.from)", "to": "\(costs.to)", "by": by == .day ? "day" : nil, "cursor": cursor,
+                    ]))
             report.add(page)
             cursor = page.next
         } while cursor != nil

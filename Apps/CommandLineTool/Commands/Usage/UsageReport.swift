@@ -1,36 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Ledger
+import PortalAPI
 import Text
+import Usage
 
-struct PortalUsage: Decodable {
-    struct Item: Decodable {
-        var day: String?
-        var topic, application: String
-        var bytesIn, bytesOut, recordsIn, recordsOut, storedByteHours: Int64
-    }
-
-    var items: [Item]
-    var warnings: [String]
-    var next: String?
-}
-
-struct PortalCosts: Decodable, Priced {
-    struct Day: Decodable {
-        var day: String
-        var amount: Int64
-    }
-
-    struct Mover: Decodable {
-        var topic: String
-        var amount, previousAmount, change: Int64
-    }
-
-    var from, to, currency: String
-    var minorDigits: Int
-    var sum, previousSum: Int64
-    var days: [Day]
-    var movers: [Mover]
-}
+extension CostsView: Priced {}
 
 /// A tenant's usage, summed up by day, topic or application.
 struct UsageReport: Report {
@@ -38,7 +13,7 @@ struct UsageReport: Report {
         var bytesIn: Int64 = 0, bytesOut: Int64 = 0, recordsIn: Int64 = 0, recordsOut: Int64 = 0
         var storedByteHours: Int64 = 0
 
-        mutating func add(_ item: PortalUsage.Item) {
+        mutating func add(_ item: UsageItem) {
             bytesIn += item.bytesIn
             bytesOut += item.bytesOut
             recordsIn += item.recordsIn
@@ -63,22 +38,22 @@ struct UsageReport: Report {
 
     private let tenant: String
     private let grouping: UsageCommand.Grouping
-    private let costs: Verbatim<PortalCosts>
+    private let costs: Verbatim<CostsView>
     private var sums: [String: Sums] = [:]
     private var total = Sums()
     private var warnings: [String] = []
 
-    init(tenant: String, grouping: UsageCommand.Grouping, costs: Verbatim<PortalCosts>) {
+    init(tenant: String, grouping: UsageCommand.Grouping, costs: Verbatim<CostsView>) {
         (self.tenant, self.grouping, self.costs) = (tenant, grouping, costs)
         // A minimum or a correction can put cost on a day without usage.
-        for day in costs.days where grouping == .day && day.amount != 0 { sums[day.day] = Sums() }
+        for day in costs.days where grouping == .day && day.amount != 0 { sums["\(day.day)"] = Sums() }
     }
 
-    mutating func add(_ page: PortalUsage) {
+    mutating func add(_ page: UsageView) {
         for item in page.items {
             let name =
                 switch grouping {
-                case .day: item.day ?? ""
+                case .day: item.day?.description ?? ""
                 case .topic: item.topic
                 case .application: item.application
                 }
@@ -96,7 +71,7 @@ struct UsageReport: Report {
 
     var document: JSONValue {
         [
-            "tenant": .string(tenant), "from": .string(costs.from), "to": .string(costs.to),
+            "tenant": .string(tenant), "from": .string("\(costs.from)"), "to": .string("\(costs.to)"),
             "by": .string(grouping.rawValue),
             "rows": .array(rows.map { .object([.init("name", .string($0.key))] + $0.value.fields) }),
             "total": .object(total.fields), "costs": costs.document, "warnings": .strings(warnings),
@@ -126,10 +101,11 @@ struct UsageReport: Report {
     private var table: Table {
         let costs = costs.value
         func cost(_ amount: Int64?) -> [Cell] { grouping == .day ? [costs.cell(amount ?? 0)] : [] }
-        let titles = ["WRITTEN", "RECORDS", "READ", "RECORDS", "STORED"] + (grouping == .day ? [costs.currency] : [])
+        let titles =
+            ["WRITTEN", "RECORDS", "READ", "RECORDS", "STORED"] + (grouping == .day ? ["\(costs.currency)"] : [])
         var table = Table([.text(grouping.rawValue.uppercased())] + titles.map(Column.number))
         for (name, sums) in rows {
-            let amount = costs.days.first { $0.day == name }?.amount
+            let amount = costs.days.first { "\($0.day)" == name }?.amount
             table.add([Cell(name.isEmpty ? "(none)" : name)] + sums.cells + cost(amount))
         }
         table.add([Cell("total", .bold)] + total.cells + cost(costs.sum))

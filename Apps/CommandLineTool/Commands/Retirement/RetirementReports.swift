@@ -1,22 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
+import Tenancy
 import Text
 
-struct PortalRetirement: TableRow {
-    /// The steps before the deletion, in their order.
-    static let steps = ["asked", "read-only", "hidden", "archiving"]
-
-    var topic, environment, step, summary, stepBegan: String
-    var stepEnds, archive, trouble: String?
-    var archivedRecords: Int64?
-
-    var isUnderWay: Bool { Self.steps.contains(step) }
+extension RetirementItem: TableRow {
+    var isUnderWay: Bool { Retirement.Step.watched.contains(step) }
 
     static let columns: [Column] = [.text("TOPIC"), .text("ENVIRONMENT"), .text("STEP"), .number("UNTIL")]
-    var cells: [Cell] { [Cell(topic), Cell(environment), Cell(step), Cell(stepEnds ?? "-")] }
+    var cells: [Cell] { [Cell(topic), Cell(environment), Cell(step.rawValue), Cell(stepEnds?.text ?? "-")] }
 
     /// - Throws: `Failure` unless the topic is on its way to deletion.
-    static func underWay(_ latest: PortalRetirement?, of topic: String) throws -> PortalRetirement {
+    static func underWay(_ latest: RetirementItem?, of topic: String) throws -> RetirementItem {
         guard let latest, latest.isUnderWay else {
             throw Failure("\(topic) is not being retired", advice: latest.map { [$0.summary] } ?? [])
         }
@@ -24,15 +19,13 @@ struct PortalRetirement: TableRow {
     }
 }
 
-struct LatestRetirement: Tabular {
-    var retirement: PortalRetirement?
-
+extension LatestRetirement: Tabular {
     func lines(on terminal: Terminal) -> [String] {
         guard let retirement else { return ["the topic is not being retired"] }
         var facts = Facts()
-        facts.add("step", Cell(retirement.step))
-        facts.add("since", Cell(retirement.stepBegan))
-        if let end = retirement.stepEnds, retirement.step != "kept" { facts.add("until", Cell(end)) }
+        facts.add("step", Cell(retirement.step.rawValue))
+        facts.add("since", Cell(retirement.stepBegan.text))
+        if let end = retirement.stepEnds, retirement.step != .kept { facts.add("until", Cell(end.text)) }
         if let archive = retirement.archive, let count = retirement.archivedRecords {
             facts.add("archive", "\(archive), \(Units.count(count, "record"))")
         }
@@ -48,14 +41,14 @@ protocol RetirementChange: PortalCommand {
     var outputOptions: OutputOptions { get }
     /// - Parameter history: The topic's retirements, the newest first.
     /// - Throws: `Failure` if the change cannot follow them.
-    func change(after history: [PortalRetirement]) throws -> PortalChange
+    func change(after history: [RetirementItem]) throws -> PortalChange
 }
 
 extension RetirementChange {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let latest: LatestRetirement = try await portal.call(topic.call(.get, "retirement"))
         // An earlier topic of the same name may have left an archive.
-        let history = try await portal.list("retirements", of: PortalRetirement.self).filter {
+        let history = try await portal.list("retirements", of: RetirementItem.self).filter {
             $0.topic == topic.name && $0.environment == latest.retirement?.environment
         }
         try await change(after: history)
