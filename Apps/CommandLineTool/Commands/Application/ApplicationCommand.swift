@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Text
 
 struct ApplicationCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -48,22 +50,22 @@ struct ClientSettingsOptions: ParsableArguments {
 
     /// Prints or writes the settings. The portal returns the password only this once.
     fileprivate func show(
-        _ key: PortalKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
+        _ key: ApplicationKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
     ) throws {
-        let settings = key.clientConfig
-        var fields: [Document.Field] = [.init("name", .text(key.name)), .init("principal", .text(key.principal))]
+        let settings = ClientSettings(key.clientConfig)
+        var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
         guard let file else {
             guard format == .table else {
                 fields.append(.init("clientConfig", settings.document))
-                return try context.show(Sentence("", .fields(fields)), as: format)
+                return try context.show(Sentence("", .object(fields)), as: format)
             }
             context.console.note("\(deed) \(key.name); its password is shown this once".printable)
             return try context.console.write(Array(settings.text(as: form).utf8))
         }
         try settings.write(as: form, to: file)
-        fields.append(.init("file", .text(file)))
+        fields.append(.init("file", .string(file)))
         try context.show(
-            Sentence("\(deed) \(key.name); what its client needs is in \(file)", .fields(fields)), as: format)
+            Sentence("\(deed) \(key.name); what its client needs is in \(file)", .object(fields)), as: format)
     }
 }
 
@@ -91,7 +93,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key: PortalKey = try await portal.call(.create(name, in: application.environment.environment))
+        let key: ApplicationKey = try await portal.call(.create(name, in: application.environment.environment))
         try settings.show(key, "created application", as: outputOptions.output, in: context)
     }
 }
@@ -112,7 +114,7 @@ extension PortalCall {
     static func create(_ application: ApplicationName, in environment: String?) -> PortalCall {
         PortalCall(
             .post, "tenants", application.tenant, "applications",
-            body: ["name": .text(application.name), "environment": .optional(environment)])
+            body: NewApplication(name: application.name, environment: environment))
     }
 }
 
@@ -133,7 +135,7 @@ struct ApplicationRotate: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let key: PortalKey = try await portal.call(
+        let key: ApplicationKey = try await portal.call(
             PortalCall(.post, "applications", application.name, "key", query: application.environment.query))
         try settings.show(key, "new password for", as: outputOptions.output, in: context)
     }

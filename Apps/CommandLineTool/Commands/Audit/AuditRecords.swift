@@ -7,6 +7,8 @@ import Foundation
 import MyelinClient
 import Primitives
 import RecordBatch
+import Text
+import ToolRecords
 import WireProtocol
 import Yams
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
+import Text
 
 struct ExportCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -22,7 +25,7 @@ struct ExportCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let names = tenants.isEmpty ? try await portal.list("tenants", of: PortalTenant.self).map(\.name) : tenants
+        let names = tenants.isEmpty ? try await portal.list("tenants", of: TenantView.self).map(\.name) : tenants
         let export = try await portal.export(names, in: portal.environment(environment.environment))
         // JSON is YAML, too.
         try context.show(export, as: outputOptions.output == .json ? .json : .yaml)
@@ -42,7 +45,7 @@ extension PortalSession {
             export.topics += topics.values.sorted { $0.name < $1.name }
         }
         export.access = try await requests(of: names, in: environment).filter {
-            $0.state == "approved" && $0.application != nil
+            $0.state == .approved && $0.application != nil
         }
         return export
     }
@@ -51,58 +54,58 @@ extension PortalSession {
 /// What tenants have, in the form that `DeclaredState` reads.
 private struct Export: Report {
     var tenants: [KnownState.Tenant] = []
-    var topics: [PortalTopic] = []
-    var access: [PortalRequest] = []
+    var topics: [TopicDetails] = []
+    var access: [RequestView] = []
 
-    var document: Document {
-        .fields(
+    var document: JSONValue {
+        .object(
             [
                 ("tenants", tenants.map(\.document)),
-                ("applications", tenants.flatMap(\.applications).map { ["name": .text($0.name)] }),
+                ("applications", tenants.flatMap(\.applications).map { ["name": .string($0.name)] }),
                 ("topics", topics.map(\.document)), ("access", access.map(\.declaration)),
-            ].filter { !$0.1.isEmpty }.map { .init($0.0, .list($0.1)) })
+            ].filter { !$0.1.isEmpty }.map { .init($0.0, .array($0.1)) })
     }
 
     func lines(on terminal: Terminal) -> [String] { [] }
 }
 
-extension Document {
+extension JSONValue {
     /// A document of the given fields, leaving out the empty ones.
-    fileprivate static func declaration(_ fields: KeyValuePairs<String, Document>) -> Document {
-        .fields(
-            fields.filter { $0.value != "" && $0.value != .null && $0.value != .list([]) && $0.value != [:] }.map(
-                Field.init))
+    fileprivate static func declaration(_ fields: KeyValuePairs<String, JSONValue>) -> JSONValue {
+        .object(
+            fields.filter { $0.value != "" && $0.value != .null && $0.value != .array([]) && $0.value != [:] }.map(
+                JSONMember.init))
     }
 }
 
 extension KnownState.Tenant {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         .declaration([
-            "name": .text(facts.name), "contact": .text(facts.contact), "costCentre": .text(facts.costCentre),
-            "members": .fields(members.map { .init($0.email, .text($0.role)) }),
+            "name": .string(facts.name), "contact": .string(facts.contact), "costCentre": .string(facts.costCentre),
+            "members": .object(members.map { .init($0.email, .string($0.role.rawValue)) }),
         ])
     }
 }
 
-extension PortalTopic {
-    fileprivate var document: Document {
+extension TopicDetails {
+    fileprivate var document: JSONValue {
         let settings = (live?.settings ?? [:]).filter { $0.key != "myelin.owner" }.sorted { $0.key < $1.key }
         return .declaration([
-            "name": .text(name), "owner": name.hasPrefix("\(tenant).") ? .null : .text(tenant),
-            "description": .text(description),
-            "classification": classification == "internal" ? .null : .text(classification),
-            "maskedFields": .texts(maskedFields ?? []), "partitions": live.map { .integer($0.partitions) } ?? .null,
-            "settings": .fields(settings.map { .init($0.key, .text($0.value)) }),
+            "name": .string(name), "owner": name.hasPrefix("\(tenant).") ? .null : .string(tenant),
+            "description": .string(description),
+            "classification": classification == .internal ? .null : .string(classification.rawValue),
+            "maskedFields": .strings(maskedFields), "partitions": live.map { .integer($0.partitions) } ?? .null,
+            "settings": .object(settings.map { .init($0.key, .string($0.value)) }),
         ])
     }
 }
 
-extension PortalRequest {
+extension RequestView {
     /// The request as it would be declared in a file.
-    fileprivate var declaration: Document {
+    fileprivate var declaration: JSONValue {
         .declaration([
-            "application": .optional(application), "topic": .text(topic), "operation": .optional(operation),
-            "purpose": .text(purpose), "expires": .optional(expires),
+            "application": .optional(application), "topic": .string(topic), "operation": .optional(operation?.rawValue),
+            "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }
 }

@@ -2,6 +2,8 @@
 
 import ArgumentParser
 import Foundation
+import PortalAPI
+import Text
 
 /// Which files, and for which cluster.
 struct DeclaredOptions: ParsableArguments {
@@ -94,22 +96,13 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
 }
 
 extension PortalSession {
-    private struct Check: Decodable, Sendable {
-        struct Violation: Decodable, Sendable {
-            let field, rule, validValue: String
-            let isNegotiable: Bool
-        }
-
-        let violations: [Violation]
-    }
-
     /// The changes to make, after checking each with the portal.
     ///
     /// - Throws: `Failure` if a change is impossible.
     fileprivate func changes(of comparison: Comparison) async throws -> [Change] {
         let isAdministrator = comparison.known.account.isPlatformAdmin
         var changes = try comparison.changes()
-        let checks = try await found(changes.indices) { [changes] index -> Check? in
+        let checks = try await found(changes.indices) { [changes] index -> TopicCheck? in
             guard let check = changes[index].check else { return nil }
             return try await changes[index].explaining { try await call(check) }
         }
@@ -156,10 +149,10 @@ private struct ChangeReport: Report {
     /// What exists but is not declared; nil unless the user asked for it.
     var undeclared: [String]?
 
-    var document: Document {
-        .fields(
-            [.init("changes", .list(changes.map(\.document))), .init("applied", .bool(isApplied))]
-                + (undeclared.map { [.init("undeclared", .texts($0))] } ?? []))
+    var document: JSONValue {
+        .object(
+            [.init("changes", .array(changes.map(\.document))), .init("applied", .boolean(isApplied))]
+                + (undeclared.map { [.init("undeclared", .strings($0))] } ?? []))
     }
 
     func lines(on terminal: Terminal) -> [String] {
@@ -175,12 +168,12 @@ private struct ChangeReport: Report {
 }
 
 extension Change {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "action": .text(action.rawValue), "subject": .text(subject), "place": .text(place),
-            "fields": .list(
-                fields.map { ["name": .text($0.name), "old": .optional($0.old), "new": .optional($0.new)] }),
-            "notes": .texts(notes),
+            "action": .string(action.rawValue), "subject": .string(subject), "place": .string(place),
+            "fields": .array(
+                fields.map { ["name": .string($0.name), "old": .optional($0.old), "new": .optional($0.new)] }),
+            "notes": .strings(notes),
         ]
     }
 

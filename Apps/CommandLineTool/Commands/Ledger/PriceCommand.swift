@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Ledger
+import PortalAPI
+import Text
+import Usage
 
 struct PriceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -36,8 +40,9 @@ struct PriceShow: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: PortalPriceBook = try await portal.call(PortalCall(.get, "prices"))
-        try context.show(PriceFile(plans: book.plans(in: month), money: book.money), as: outputOptions.output)
+        let book: PriceBookView = try await portal.call(PortalCall(.get, "prices"))
+        let plans = book.plans(in: month).map { WrittenPlan($0) }
+        try context.show(PriceFile(plans: plans, money: book.money), as: outputOptions.output)
     }
 }
 
@@ -54,7 +59,7 @@ struct PriceList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let book: Verbatim<PortalPriceBook> = try await portal.call(PortalCall(.get, "prices"))
+        let book: Verbatim<PriceBookView> = try await portal.call(PortalCall(.get, "prices"))
         try context.show(book, as: outputOptions.output)
     }
 }
@@ -88,10 +93,9 @@ struct PriceSet: ParsableCommand, PortalCommand {
         let change = PortalChange(
             verb: ("set", "set"), object: "the prices from \(from) on",
             consequences: ["The prices apply to all usage from the first day of \(from) on."],
-            call: PortalCall(
-                .put, "prices", "\(from)",
-                body: ["plans": .list(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
-            fields: ["from": .text("\(from)"), "plans": .texts(prices.plans.map(\.name))])
+            call: PortalCall(.put, "prices", "\(from)").adding(
+                unchecked: ["plans": .array(prices.plans.map { $0.document(minimum: .integer($0.minimum)) })]),
+            fields: ["from": .string("\(from)"), "plans": .strings(prices.plans.map(\.name))])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -115,13 +119,13 @@ struct PriceRemove: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let book = try await portal.priceBookToChange()
         try book.check(isOpen: month)
-        guard book.versions.contains(where: { !$0.isDefault && $0.from == "\(month)" }) else {
+        guard book.versions.contains(where: { !$0.isDefault && $0.from == month }) else {
             throw Failure("no prices begin in \(month)", advice: ["See the versions: myelin price list"])
         }
         let change = PortalChange(
             verb: ("remove", "removed"), object: "the prices that begin in \(month)",
             consequences: ["The prices of the month before \(month) stay in force."],
-            call: PortalCall(.delete, "prices", "\(month)"), fields: ["from": .text("\(month)")])
+            call: PortalCall(.delete, "prices", "\(month)"), fields: ["from": .string("\(month)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -158,8 +162,9 @@ struct PricePlan: ParsableCommand, PortalCommand {
         try await portal.perform(PortalCall(.get, "tenants", tenant))
         let change = PortalChange(
             verb: ("put", "put"), object: "\(tenant) on plan \(plan) from \(from) on",
-            call: PortalCall(.put, "tenants", tenant, "plan", body: ["plan": .text(plan), "from": .text("\(from)")]),
-            fields: ["tenant": .text(tenant), "plan": .text(plan), "from": .text("\(from)")])
+            call: PortalCall(
+                .put, "tenants", tenant, "plan", body: PlanChoice(plan: plan, from: from)),
+            fields: ["tenant": .string(tenant), "plan": .string(plan), "from": .string("\(from)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -185,11 +190,12 @@ struct PriceChargeback: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         let book = try await portal.priceBookToChange()
-        let mode = position == .on ? "chargeback" : "showback"
+        let mode: BillingMode = position == .on ? .chargeback : .showback
         let change = PortalChange(
             verb: ("switch", "switched"), object: "chargeback \(position)",
             consequences: book.mode == mode ? [] : ["All statements from \(book.firstOpenMonth) on become \(mode)."],
-            call: PortalCall(.patch, "prices", body: ["mode": .text(mode)]), fields: ["mode": .text(mode)])
+            call: PortalCall(.patch, "prices", body: PriceBookEdit(mode: mode)),
+            fields: ["mode": .string(mode.rawValue)])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }
@@ -211,18 +217,20 @@ struct PriceCurrency: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws {
-        guard code.count == 3, code.allSatisfy({ $0.isASCII && $0.isLetter }) else {
+        guard Currency(code) != nil else {
             throw ValidationError("'\(code)' is not a valid currency code, such as EUR")
         }
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let (old, new) = (try await portal.priceBookToChange().currency, code.uppercased())
+        guard let new = Currency(code) else { return }
+        let old = try await portal.priceBookToChange().currency
         let change = PortalChange(
             verb: ("set", "set"), object: "the currency to \(new)",
             consequences: old == new
                 ? [] : ["Prices, budgets and corrections are not converted from \(old) to \(new)."],
-            call: PortalCall(.patch, "prices", body: ["currency": .text(new)]), fields: ["currency": .text(new)])
+            call: PortalCall(.patch, "prices", body: PriceBookEdit(currency: new)),
+            fields: ["currency": .string("\(new)")])
         try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
     }
 }

@@ -2,6 +2,8 @@
 
 import ArgumentParser
 import Foundation
+import PortalAPI
+import Text
 import Transport
 
 struct PortalGroup: ParsableCommand {
@@ -99,7 +101,7 @@ struct PortalRegister: ParsableCommand, ToolCommand {
         try await portal.perform(
             PortalCall(
                 .post, "accounts",
-                body: ["name": .text(name ?? email), "email": .text(email), "password": .text(password)]))
+                body: NewAccount(name: name ?? email, email: email, password: password)))
         try await portal.logIn(email, password, options.connection, outputOptions, in: context)
     }
 }
@@ -127,23 +129,17 @@ struct PortalToken: ParsableCommand, ToolCommand {
         let portal = try options.portal(in: context)
         let (email, password) = try options.credentials(in: context)
         let token = try await portal.newToken(email, password, label: label, expires: expires)
-        try context.show(Sentence(token, ["token": .text(token)]), as: outputOptions.output)
+        try context.show(Sentence(token, ["token": .string(token)]), as: outputOptions.output)
     }
 }
 
 extension PortalSession {
-    private struct NewToken: Decodable { let token: String }
-
     fileprivate func newToken(
         _ email: String, _ password: String, label: String, expires: String? = nil
     ) async throws -> String {
+        let login = PortalAPI.Login(email: email, password: password, label: label)
         let answer: NewToken = try await call(
-            PortalCall(
-                .post, "tokens",
-                body: [
-                    "email": .text(email), "password": .text(password), "label": .text(label),
-                    "expires": .optional(expires),
-                ]))
+            PortalCall(.post, "tokens", body: login).adding(unchecked: ["expires": .optional(expires)]))
         return answer.token
     }
 
@@ -165,7 +161,7 @@ extension PortalSession {
         try context.show(
             Sentence(
                 "logged in at \(url) as \(email), with profile \(name)",
-                ["portal": .text(url), "email": .text(email), "profile": .text(name)]), as: output.output)
+                ["portal": .string(url), "email": .string(email), "profile": .string(name)]), as: output.output)
     }
 }
 

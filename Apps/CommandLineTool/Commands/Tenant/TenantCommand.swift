@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
+import Text
 
 struct TenantCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -31,22 +34,22 @@ struct TenantList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenants = try await portal.list("tenants", of: PortalTenant.self)
-        let account: PortalAccount = try await portal.call(PortalCall(.get, "me"))
-        let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role) }) { first, _ in first }
+        let tenants = try await portal.list("tenants", of: TenantView.self)
+        let account: Me = try await portal.call(PortalCall(.get, "me"))
+        let roles = Dictionary(account.tenants.map { ($0.tenant, $0.role.rawValue) }) { first, _ in first }
         try context.show(TenantListReport(tenants: tenants, roles: roles), as: outputOptions.output)
     }
 }
 
 private struct TenantListReport: Report {
-    let tenants: [PortalTenant]
+    let tenants: [TenantView]
     /// The account's role in each tenant.
     let roles: [String: String]
 
-    var document: Document {
+    var document: JSONValue {
         [
-            "tenants": .list(
-                tenants.map { .fields($0.fields + [.init("role", .optional(roles[$0.name]))]) })
+            "tenants": .array(
+                tenants.map { .object($0.fields + [.init("role", .optional(roles[$0.name]))]) })
         ]
     }
 
@@ -62,11 +65,11 @@ private struct TenantListReport: Report {
     }
 }
 
-extension PortalTenant {
-    var fields: [Document.Field] {
+extension TenantView {
+    var fields: [JSONMember] {
         [
-            .init("name", .text(name)), .init("contact", .text(contact)), .init("costCentre", .text(costCentre)),
-            .init("createdBy", .text(createdBy)),
+            .init("name", .string(name)), .init("contact", .string(contact)), .init("costCentre", .string(costCentre)),
+            .init("createdBy", .string(createdBy)),
         ]
     }
 }
@@ -78,12 +81,6 @@ struct TenantFactOptions: ParsableArguments {
 
     @Option(help: ArgumentHelp("Where its costs go.", valueName: "text"))
     var costCentre: String?
-
-    var fields: [Document.Field] {
-        [("contact", contact), ("costCentre", costCentre)].compactMap { name, value in
-            value.map { .init(name, .text($0)) }
-        }
-    }
 }
 
 struct TenantCreate: ParsableCommand, PortalCommand {
@@ -104,10 +101,11 @@ struct TenantCreate: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: PortalTenant = try await portal.call(
-            PortalCall(.post, "tenants", body: .fields([.init("name", .text(name))] + facts.fields)))
+        let tenant: TenantView = try await portal.call(
+            PortalCall(
+                .post, "tenants", body: NewTenant(name: name, costCentre: facts.costCentre, contact: facts.contact)))
         try context.show(
-            Sentence("created tenant \(name)", .fields(tenant.fields + [.init("created", true)])),
+            Sentence("created tenant \(name)", .object(tenant.fields + [.init("created", true)])),
             as: outputOptions.output)
     }
 }
@@ -129,14 +127,16 @@ struct TenantAlter: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws {
-        if facts.fields.isEmpty { throw ValidationError("Nothing to change: give --contact or --cost-centre") }
+        if facts.contact == nil, facts.costCentre == nil {
+            throw ValidationError("Nothing to change: give --contact or --cost-centre")
+        }
     }
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let tenant: PortalTenant = try await portal.call(
-            PortalCall(.patch, "tenants", name, body: .fields(facts.fields)))
+        let tenant: TenantView = try await portal.call(
+            PortalCall(.patch, "tenants", name, body: TenantEdit(costCentre: facts.costCentre, contact: facts.contact)))
         try context.show(
-            Sentence("changed tenant \(name)", .fields(tenant.fields + [.init("changed", true)])),
+            Sentence("changed tenant \(name)", .object(tenant.fields + [.init("changed", true)])),
             as: outputOptions.output)
     }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
+import Tenancy
+import Text
 
 struct TenantDescribe: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
@@ -28,16 +31,17 @@ struct TenantDescribe: ParsableCommand, PortalCommand {
 }
 
 private struct TenantReport: Report {
-    let tenant: PortalTenant
-    let members: [PortalMember]
-    let applications: [PortalApplication]
-    let topics: [PortalTopic]
+    let tenant: TenantView
+    let members: [MemberView]
+    let applications: [ApplicationView]
+    let topics: [TopicItem]
 
-    var document: Document {
-        .fields(
+    var document: JSONValue {
+        .object(
             tenant.fields + [
-                .init("members", .list(members.map(\.document))),
-                .init("applications", .texts(applications.map(\.name))), .init("topics", .texts(topics.map(\.name))),
+                .init("members", .array(members.map(\.document))),
+                .init("applications", .strings(applications.map(\.name))),
+                .init("topics", .strings(topics.map(\.name))),
             ])
     }
 
@@ -58,8 +62,8 @@ private struct TenantReport: Report {
     }
 }
 
-extension PortalMember {
-    var document: Document { ["email": .text(email), "role": .text(role)] }
+extension MemberView {
+    var document: JSONValue { ["email": .string(email), "role": .string(role.rawValue)] }
 }
 
 struct TenantMembers: ParsableCommand, PortalCommand {
@@ -91,22 +95,24 @@ struct TenantMembers: ParsableCommand, PortalCommand {
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         for member in set {
             try await portal.perform(
-                PortalCall(.put, "tenants", name, "members", member.key, body: ["role": .text(member.value)]))
+                PortalCall(.put, "tenants", name, "members", member.key).adding(unchecked: [
+                    "role": .string(member.value)
+                ]))
         }
         for email in remove { try await portal.perform(PortalCall(.delete, "tenants", name, "members", email)) }
-        let members: [PortalMember] = try await portal.list("tenants", name, "members")
+        let members: [MemberView] = try await portal.list("tenants", name, "members")
         try context.show(MemberListReport(members: members), as: outputOptions.output)
     }
 }
 
 private struct MemberListReport: Report {
-    let members: [PortalMember]
+    let members: [MemberView]
 
-    var document: Document { ["members": .list(members.map(\.document))] }
+    var document: JSONValue { ["members": .array(members.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("MEMBER"), .text("ROLE")])
-        for member in members { table.add([Cell(member.email), Cell(member.role)]) }
+        for member in members { table.add([Cell(member.email), Cell(member.role.rawValue)]) }
         return table.lines(on: terminal)
     }
 }

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import SchemaRegistry
+import ToolRecords
+
+/// By which schemas `topic produce` writes keys and values.
+struct RecordSchemaOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("Values are JSON, to be stored by this schema.", valueName: "subject[:version]"))
+    var schema: VersionName?
+
+    @Option(help: ArgumentHelp("The same for keys.", valueName: "subject[:version]"))
+    var keySchema: VersionName?
+
+    @Option(help: ArgumentHelp("The Protobuf message of values. Default: the schema's first.", valueName: "name"))
+    var message: String?
+
+    @Option(help: ArgumentHelp("The same for keys.", valueName: "name"))
+    var keyMessage: String?
+
+    func validate() throws {
+        if message != nil, schema == nil { throw ValidationError("--message needs --schema") }
+        if keyMessage != nil, keySchema == nil { throw ValidationError("--key-message needs --key-schema") }
+    }
+
+    func encoder(
+        from options: RegistryOptions, _ node: NodeSession, in context: CommandEnvironment
+    ) async throws -> RecordEncoder {
+        var encoder = RecordEncoder()
+        guard schema != nil || keySchema != nil else { return encoder }
+        let registry = try options.session(node, in: context)
+        do {
+            if let keySchema { encoder.key = try await .init(keySchema, message: keyMessage, from: registry) }
+            if let schema { encoder.value = try await .init(schema, message: message, from: registry) }
+        } catch {
+            throw registry.explained(error)
+        }
+        return encoder
+    }
+}
+
+extension RecordEncoder.Part {
+    fileprivate init(_ name: VersionName, message: String?, from registry: RegistrySession) async throws {
+        let version = try await registry.version(name)
+        let schema = try await registry.parse(version)
+        guard case .protobuf(let file) = schema else {
+            guard message == nil else { throw Failure.usage("\(version.name) is not Protobuf, so it has no messages") }
+            self.init(schema, id: version.id, name: version.name, messageIndexes: [])
+            return
+        }
+        let messages = file.messages
+        let named = message.map { name in
+            let exact = messages.filter { $0.name == name }
+            return exact.isEmpty ? messages.filter { $0.name.hasSuffix(".\(name)") } : exact
+        }
+        let chosen = named ?? Array(messages.prefix(1))
+        guard chosen.count == 1 else {
+            throw Failure.usage(
+                "\(version.name) has \(chosen.isEmpty ? "no message" : "several messages")"
+                    + (message.map { " named '\($0)'" } ?? ""),
+                advice: messages.isEmpty ? [] : ["It has: \(messages.map(\.name).joined(separator: ", "))"])
+        }
+        self.init(schema, id: version.id, name: version.name, messageIndexes: chosen[0].indexes)
+    }
+}

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Text
+import Yams
+
+extension JSONValue {
+    /// YAML 1.2, fields in the same order as in JSON, a line feed at the end.
+    package func yaml() throws -> String { try Yams.serialize(node: node, allowUnicode: true) }
+
+    private var node: Node {
+        switch self {
+        case .null: Node("null", Tag(.null))
+        case .boolean(let value): Node(value ? "true" : "false", Tag(.bool))
+        case .number(let text):
+            Int64(text).map { Node(String($0), Tag(.int)) } ?? Node((Double(text) ?? .nan).description, Tag(.float))
+        case .string(let text): Node(text, Tag(.str), Self.style(of: text))
+        case .array(let elements): .sequence(Node.Sequence(elements.map(\.node)))
+        case .object(let members): .mapping(Node.Mapping(members.map { (Node($0.name), $0.value.node) }))
+        }
+    }
+
+    /// Quotes a string that YAML would otherwise read as a number, a bool or null.
+    private static func style(of value: String) -> Node.Scalar.Style {
+        Resolver.default.resolveTag(of: Node(value)) == .str && !value.isEmpty ? .any : .doubleQuoted
+    }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+
+/// Points in time as ISO 8601 writes them.
+package enum TimeText {
+    /// Reads `2026-03-01`, `2026-03-01T12:30`, `2026-03-01T12:30:05.250` with `Z`, `+02:00`, `+0200` or nothing behind,
+    /// which means UTC; a space may stand for the `T`.
+    ///
+    /// - Returns: nil for anything else, a day that is not in the calendar included.
+    package static func parse(_ text: String) -> Timestamp? {
+        var scanner = Scanner(text)
+        guard let year = scanner.digits(4), scanner.skip("-"), let month = scanner.digits(2), scanner.skip("-"),
+            let day = scanner.digits(2), let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
+        else { return nil }
+        let midnight = Int64(date.dayNumber) * 86_400_000
+        if scanner.isAtEnd { return Timestamp(midnight) }
+        guard scanner.skip("T") || scanner.skip("t") || scanner.skip(" "), let clock = clock(&scanner),
+            let zone = zone(&scanner), scanner.isAtEnd
+        else { return nil }
+        return Timestamp(midnight + clock - zone)
+    }
+
+    /// `2026-03-01T12:30:05.250Z`; `-` for no time.
+    package static func format(_ timestamp: Timestamp) -> String {
+        // A time that lies 100 million days from 1970 is a marker, such as the largest integer.
+        guard timestamp != .none, timestamp.rawValue.magnitude < 86_400_000 * 100_000_000 else { return "-" }
+        let (seconds, milliseconds) = timestamp.rawValue.floorDivided(by: 1000)
+        return "\(CivilTime(secondsSince1970: seconds)).\(milliseconds.zeroPadded(to: 3))Z"
+    }
+
+    private static func clock(_ scanner: inout Scanner) -> Int64? {
+        guard let hour = scanner.digits(2), hour < 24, scanner.skip(":"), let minute = scanner.digits(2), minute < 60
+        else { return nil }
+        let minutes = (hour * 60 + minute) * 60_000
+        guard scanner.skip(":") else { return minutes }
+        guard let second = scanner.digits(2), second < 60 else { return nil }
+        guard scanner.skip(".") || scanner.skip(",") else { return minutes + second * 1000 }
+        guard let fraction = scanner.fraction() else { return nil }
+        return minutes + second * 1000 + fraction
+    }
+
+    /// Milliseconds that the zone's clocks are ahead of UTC.
+    private static func zone(_ scanner: inout Scanner) -> Int64? {
+        if scanner.isAtEnd || scanner.skip("Z") || scanner.skip("z") { return 0 }
+        let sign: Int64
+        if scanner.skip("+") { sign = 1 } else if scanner.skip("-") { sign = -1 } else { return nil }
+        guard let hour = scanner.digits(2), hour < 24 else { return nil }
+        _ = scanner.skip(":")
+        guard let minute = scanner.isAtEnd ? 0 : scanner.digits(2), minute < 60 else { return nil }
+        return sign * (hour * 60 + minute) * 60_000
+    }
+
+    /// Scans a string from left to right.
+    private struct Scanner {
+        private var rest: Substring.UTF8View
+
+        init(_ text: String) { rest = Substring(text).utf8 }
+
+        var isAtEnd: Bool { rest.isEmpty }
+
+        mutating func skip(_ character: Unicode.Scalar) -> Bool {
+            guard rest.first == UInt8(ascii: character) else { return false }
+            rest.removeFirst()
+            return true
+        }
+
+        mutating func digits(_ count: Int) -> Int64? {
+            let digits = rest.prefix(count)
+            guard digits.count == count, digits.allSatisfy({ (0x30...0x39).contains($0) }) else { return nil }
+            rest.removeFirst(count)
+            return digits.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
+        }
+
+        /// Milliseconds from one or more digits; what is finer is dropped.
+        mutating func fraction() -> Int64? {
+            var value: Int64 = 0
+            var count = 0
+            while let digit = digits(1) {
+                if count < 3 { value = value * 10 + digit }
+                count += 1
+            }
+            guard count > 0 else { return nil }
+            return (count..<max(count, 3)).reduce(value) { value, _ in value * 10 }
+        }
+    }
+}
