@@ -92,6 +92,8 @@ package struct Journal {
         let file = try openedFile(on: disk)
         let start = position % capacity
         let end = start + Int64(record.byteCount.roundedUp(to: DiskBlock.byteCount))
+        precondition(end <= capacity, "a record ends at \(end) in a ring of \(capacity) bytes")
+        precondition(position + end - start - tail <= capacity, "the record at \(position) overwrites \(tail)")
         var paddedEnd = end
         if end > fileByteCount {
             paddedEnd = min(end.roundedUp(to: Self.growthByteCount), capacity)
@@ -123,12 +125,36 @@ package struct Journal {
     package func isBehind(_ start: Int64) -> Bool { position - start > capacity / 2 }
 
     /// Allows everything before `start` to be overwritten.
-    package mutating func release(before start: Int64) { tail = start }
+    package mutating func release(before start: Int64) {
+        precondition(start >= tail, "\(start) is needed again after everything before \(tail) was released")
+        precondition(start <= position, "everything before \(start) is released, and \(position) bytes are written")
+        tail = start
+    }
 
     /// Deletes the file. Call this only after all logs were closed without a fault.
     package mutating func remove(on disk: any Disk) throws(DiskFault) {
         guard let opened = file.take() else { return }
         disk.close(opened)
         try disk.remove(path)
+    }
+
+    // MARK: Invariants
+
+    /// Traps if the ring contradicts itself. The simulator and tests call this after each round.
+    package func checkInvariants() {
+        precondition(tail <= position, "\(path): the tail \(tail) is ahead of \(position)")
+        precondition(position - tail <= capacity, "\(path): \(tail)..<\(position) is in use of \(capacity) bytes")
+        precondition(position.isMultiple(of: Int64(DiskBlock.byteCount)), "\(path): \(position) begins no block")
+        precondition(position % capacity + recordLimit <= capacity, "\(path): a record at \(position) could wrap")
+        precondition(fileByteCount <= capacity, "\(path) has \(fileByteCount) bytes for a ring of \(capacity)")
+        precondition(record.isEmpty, "\(path): a record of \(record.byteCount) bytes was not submitted")
+    }
+
+    /// Traps if `log` relies on a record that the ring may overwrite, or on one that was never written.
+    package func checkInvariants(of log: borrowing PartitionLog) {
+        guard let start = log.journalPosition else { return }
+        let folder = log.folder
+        precondition(start >= tail, "\(folder) needs \(start) of \(path), which is free before \(tail)")
+        precondition(start < position, "\(folder) needs \(start) of \(path), which ends at \(position)")
     }
 }

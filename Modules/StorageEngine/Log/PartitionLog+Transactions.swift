@@ -88,8 +88,6 @@ extension PartitionLog {
         }
     }
 
-    public var openTransactionCount: Int { producers.transactions.openCount }
-
     /// Aborted transactions that have records in `start..<end`, or may have, in the order of their markers.
     ///
     /// - Parameter end: At most the last stable offset, so that every aborted transaction in the range has its marker.

@@ -192,7 +192,7 @@ extension PartitionLog {
     /// Closes the files of all segments but the active one, and drops their indexes. No slice may be in use.
     ///
     /// The broker does not call this. Tests do, to make the log open its files again.
-    public mutating func closeColdFiles(on disk: any Disk) {
+    package mutating func closeColdFiles(on disk: any Disk) {
         for number in segments.indices.dropLast() where segments[number].isDurable {
             closeIndexFiles(ofSegment: number, on: disk)
             closeAbortedFile(ofSegment: number, on: disk)

@@ -155,7 +155,7 @@ public struct PartitionLog: Sendable {
     ///
     /// Unlike `endOffset(of:)`, it ignores epochs whose records are gone, and for an epoch newer than all known ones it
     /// returns the log end offset. The broker does not call this; tests compare the epochs of two logs with it.
-    public func lastEpochEnd(atOrBefore epoch: LeaderEpoch) -> EpochEnd? {
+    package func lastEpochEnd(atOrBefore epoch: LeaderEpoch) -> EpochEnd? {
         epochs.lastEnd(atOrBefore: epoch, logEnd: logEndOffset)
     }
 

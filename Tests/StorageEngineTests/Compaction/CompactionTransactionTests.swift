@@ -94,7 +94,7 @@ struct CompactionTransactionTests {
         #expect(headers[1].isControl)
         try fixture.disk.remove(LogFixture.folder + "/checkpoint")
         try fixture.base.reopen()
-        #expect(fixture.log.openTransactionCount == 0)
+        #expect(fixture.log.openTransactions.count == 0)
         #expect(fixture.log.lastStableOffset(below: fixture.log.writtenOffset) == fixture.log.writtenOffset)
     }
 
@@ -176,7 +176,7 @@ struct CompactionTransactionTests {
         #expect(try !fixture.base.batches().contains { $0.header.isControl })
         #expect(fixture.log.segmentByteCounts.map(\.baseOffset).contains(Offset(2)))
         try fixture.base.log.truncateDiscarding(from: Offset(4), on: fixture.disk)
-        #expect(fixture.log.openTransactionCount == 0)
+        #expect(fixture.log.openTransactions.count == 0)
         #expect(fixture.log.lastStableOffset(below: fixture.log.writtenOffset) == fixture.log.writtenOffset)
     }
 

@@ -80,6 +80,11 @@ struct JournalFixture {
         }
         promisedCounts = logs.map { Int($0.durableOffset.rawValue) }
         journal.release(before: logs.compactMap(\.journalPosition).min() ?? journal.position)
+        journal.checkInvariants()
+        for log in logs {
+            log.checkInvariants()
+            journal.checkInvariants(of: log)
+        }
     }
 
     func values(of number: Int) throws -> [String] {

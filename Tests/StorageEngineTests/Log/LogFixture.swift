@@ -8,7 +8,8 @@ import StorageEngine
 /// A log on a simulated disk, with the few lines that every test needs.
 struct LogFixture {
     let disk: SimulatedDisk
-    var log: PartitionLog
+    /// Its invariants are checked after every operation that may have changed it.
+    var log: PartitionLog { didSet { log.checkInvariants() } }
     var now = Timestamp(1_700_000_000_000)
     private var ticketCount: UInt64 = 0
 

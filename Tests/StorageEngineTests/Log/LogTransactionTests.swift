@@ -47,7 +47,7 @@ struct LogTransactionTests {
         fixture.log.settleTransactions(below: Offset(2))
         fixture.disk.plan(.failure(errno: 28), of: .write)
         #expect(throws: LogFault.self) { try fixture.log.writeStaged(on: fixture.disk) }
-        #expect(fixture.log.openTransactionCount == 1)
+        #expect(fixture.log.openTransactions.count == 1)
     }
 
     @Test("the earliest of several transactions bounds the last stable offset, in whatever order they end")
@@ -115,7 +115,7 @@ struct LogTransactionTests {
         #expect(!fixture.log.hasStaged)
         try fixture.write(transactionalBatch(count: 1, producer: 1, epoch: 1, sequence: 0))
         #expect(refusal(&fixture, .commit(1, epoch: 1, version: 2)) != nil)
-        #expect(fixture.log.openTransactionCount == 1)
+        #expect(fixture.log.openTransactions.count == 1)
     }
 
     @Test("a marker fences an epoch here that has written nothing, and its next epoch begins at sequence 0")
@@ -238,7 +238,7 @@ struct LogTransactionTests {
             timestamp: fixture.now, baseOffset: Offset(2), leaderEpoch: .zero)
         try fixture.log.appendReplicated(Batch.emptied(marker.header).bytes, at: fixture.now)
         try fixture.log.writeStaged(on: fixture.disk)
-        #expect(fixture.log.openTransactionCount == 0 && fixture.log.logEndOffset == Offset(3))
+        #expect(fixture.log.openTransactions.count == 0 && fixture.log.logEndOffset == Offset(3))
         #expect(fixture.log.lastStableOffset(below: Offset(3)) == Offset(3))
         #expect(try fixture.aborted(from: .zero, to: Offset(3)).map(\.firstOffset) == [.zero])
         #expect(EndTransactionMarker(try #require(try fixture.batches().last))?.outcome == .aborted)
