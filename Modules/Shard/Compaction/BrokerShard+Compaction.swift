@@ -4,6 +4,13 @@ internal import Primitives
 internal import StorageEngine
 
 extension BrokerShard {
+    /// Starts to compact the partitions of all shards. Call this on `controllerShard`.
+    package func startCleaner(with worker: any CompactionWorker) {
+        let cleaner = Cleaner(shard: self, worker: worker)
+        duties?.cleaner = cleaner
+        cleaner.start()
+    }
+
     /// The partitions of this shard that are due for compaction, including those that failed before, in any order.
     func compactionCandidates() -> [CompactionCandidate] {
         guard directory != .failed else { return [] }
@@ -19,7 +26,7 @@ extension BrokerShard {
     /// Runs one compaction pass over a partition of this shard. The worker rewrites segments, and the shard swaps them
     /// in.
     func compact(
-        _ id: PartitionID, with worker: CleanerWorker, _ limits: CompactionLimits,
+        _ id: PartitionID, with worker: any CompactionWorker, _ limits: CompactionLimits,
         reply: @escaping (CompactionOutcome) -> Void
     ) {
         guard let partition = partitions[id], !isDraining else { return reply(.gone) }
@@ -50,7 +57,8 @@ extension BrokerShard {
     }
 
     private func begin(
-        _ partition: Partition, _ aborted: [AbortedTransaction], with worker: CleanerWorker, _ limits: CompactionLimits,
+        _ partition: Partition, _ aborted: [AbortedTransaction], with worker: any CompactionWorker,
+        _ limits: CompactionLimits,
         reply: @escaping (CompactionOutcome) -> Void
     ) {
         do throws(CompactionTrouble) {
@@ -83,7 +91,7 @@ extension BrokerShard {
     }
 
     private func advance(
-        _ job: CompactionJob, of partition: Partition, with worker: CleanerWorker,
+        _ job: CompactionJob, of partition: Partition, with worker: any CompactionWorker,
         reply: @escaping (CompactionOutcome) -> Void
     ) {
         let id = partition.id

@@ -8,16 +8,16 @@ internal import StorageEngine
 
 /// Schedules compaction for the whole broker. It runs one pass at a time and keeps retrying partitions that fail.
 ///
-/// It runs on the controller's shard. Each pass belongs to its partition's shard, and `CleanerWorker` does the I/O.
+/// It runs on the controller's shard. Each pass belongs to its partition's shard, and a `CompactionWorker` does the I/O.
 package final class Cleaner {
     private unowned(safe) let shard: BrokerShard
-    let worker: CleanerWorker
+    let worker: any CompactionWorker
     package private(set) var schedule: CleanerSchedule
     package private(set) var counts = CleanerCounts()
     private let backoffMilliseconds: Int64
     private let limits: CompactionLimits
 
-    init(shard: BrokerShard, worker: CleanerWorker) {
+    init(shard: BrokerShard, worker: any CompactionWorker) {
         self.shard = shard
         self.worker = worker
         let settings = shard.node.settings

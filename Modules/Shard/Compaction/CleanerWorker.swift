@@ -7,26 +7,8 @@ internal import StorageEngine
 internal import Synchronization
 internal import Transport
 
-/// A compaction pass that is handed back and forth between its partition's shard and the worker.
-final class CompactionJob: @unchecked Sendable {
-    // Proof of @unchecked: `advance` hands the job to the worker and the answer hands it back. Only the side that holds
-    // the job touches it.
-    var pass: LogCompaction
-
-    init(_ pass: LogCompaction) { self.pass = pass }
-}
-
-/// What the worker reports to the shard about a pass.
-enum CompactionStep: Sendable {
-    case cleaned(CleanedSegment)
-    case finished
-    case failed(CompactionTrouble)
-    /// The node is stopping. The pass's unfinished output has been removed.
-    case stopped
-}
-
 /// Carries compaction out: one thread with a disk of its own, so that no shard waits for it.
-final class CleanerWorker: @unchecked Sendable {
+final class CleanerWorker: CompactionWorker, @unchecked Sendable {
     // Proof of @unchecked: `disk` and `throttle` are touched on `queue` only; the rest is constant or a lock.
     private let shards: ShardSet
     private let queue = DispatchQueue(label: "myelin.cleaner", qos: .utility)
@@ -41,7 +23,6 @@ final class CleanerWorker: @unchecked Sendable {
         throttle = CleanerThrottle(bytesPerSecondMax: bytesPerSecondMax)
     }
 
-    /// Runs a pass until it has a result for the shard, and then calls `then` on that shard's loop.
     func advance(_ job: CompactionJob, for shard: Int, then: @escaping @Sendable (BrokerShard, CompactionStep) -> Void)
     {
         queue.async { [self] in
@@ -50,14 +31,12 @@ final class CleanerWorker: @unchecked Sendable {
         }
     }
 
-    /// Closes and removes the unfinished output of a pass.
     func abandon(_ job: CompactionJob) {
         queue.async { [self] in
-            if let disk { job.pass.abandon(on: disk) }
+            if let disk { job.abandon(on: disk) }
         }
     }
 
-    /// Stops the current pass within a few steps, and returns once the worker no longer uses the data folder.
     func stop() async {
         isStopping.store(true, ordering: .relaxed)
         await withCheckedContinuation { (done: CheckedContinuation<Void, Never>) in
@@ -71,23 +50,14 @@ final class CleanerWorker: @unchecked Sendable {
     private func run(_ job: CompactionJob) -> CompactionStep {
         let disk: FileDisk
         do throws(DiskFault) { disk = try openedDisk() } catch { return .failed(.noDisk(error)) }
-        do throws(CompactionFault) {
-            while !isStopping.load(ordering: .relaxed) {
-                let before = job.pass.counts.byteCount
-                let progress = try job.pass.step(on: disk)
-                throttle.spend(job.pass.counts.byteCount - before) { isStopping.load(ordering: .relaxed) }
-                switch progress {
-                case .working: continue
-                case .cleaned(let segment): return .cleaned(segment)
-                case .finished: return .finished
-                }
-            }
-            job.pass.abandon(on: disk)
-            return .stopped
-        } catch {
-            job.pass.abandon(on: disk)
-            return .failed(.pass(error))
+        while !isStopping.load(ordering: .relaxed) {
+            let before = job.pass.counts.byteCount
+            let step = job.step(on: disk)
+            throttle.spend(job.pass.counts.byteCount - before) { isStopping.load(ordering: .relaxed) }
+            if let step { return step }
         }
+        job.abandon(on: disk)
+        return .stopped
     }
 
     /// The worker makes only blocking calls, so the cheapest disk mechanism is enough.

@@ -4,7 +4,7 @@ internal import KafkaProtocol
 internal import Primitives
 internal import StorageEngine
 internal import Transport
-internal import WireProtocol
+package import WireProtocol
 
 extension ShardSet {
     /// Registers the methods that other brokers call to write markers and verify transactions. Both are on the path of
@@ -12,22 +12,12 @@ extension ShardSet {
     func registerTransactions(in service: inout RPCService) {
         service.raw(TransactionPeers.writeMarkers) { [self] call in
             Self.serve(call) { (request: TransactionPeers.WriteMarkersRequest) in
-                let shard = self[call.loop.index]
-                let partitions = request.partitions.map { shard.resolve($0.topic, $0.index.rawValue).id }
-                shard.writeMarkers(TransactionMarker(request), to: partitions) { codes in
-                    var response = TransactionPeers.WriteMarkersResponse()
-                    response.errorCodes = codes.map(\.rawValue)
-                    call.respond(Payload(response))
-                }
+                self[call.loop.index].serve(request) { call.respond(Payload($0)) }
             }
         }
         service.raw(TransactionPeers.verify) { [self] call in
             Self.serve(call) { (request: TransactionPeers.VerifyRequest) in
-                self[call.loop.index].verifyTransactionHere(TransactionVerification(request)) { codes in
-                    var response = TransactionPeers.VerifyResponse()
-                    response.errorCodes = codes.map { ($0 ?? ErrorCode.none).rawValue }
-                    call.respond(Payload(response))
-                }
+                self[call.loop.index].serve(request) { call.respond(Payload($0)) }
             }
         }
     }
@@ -40,6 +30,28 @@ extension ShardSet {
             return call.fail(RPCError(.invalidRequest, "the \(Request.name) does not decode: \(error)"))
         }
         work(request)
+    }
+}
+
+extension BrokerShard {
+    /// Writes the markers that another broker's coordinator has sent.
+    package func serve(
+        _ request: TransactionPeers.WriteMarkersRequest,
+        reply: @escaping (TransactionPeers.WriteMarkersResponse) -> Void
+    ) {
+        let partitions = request.partitions.map { resolve($0.topic, $0.index.rawValue).id }
+        writeMarkers(TransactionMarker(request), to: partitions) { codes in
+            reply(.with { $0.errorCodes = codes.map(\.rawValue) })
+        }
+    }
+
+    /// Tells another broker whether its partitions are part of a transaction that this broker coordinates.
+    package func serve(
+        _ request: TransactionPeers.VerifyRequest, reply: @escaping (TransactionPeers.VerifyResponse) -> Void
+    ) {
+        verifyTransactionHere(TransactionVerification(request)) { codes in
+            reply(.with { $0.errorCodes = codes.map { ($0 ?? ErrorCode.none).rawValue } })
+        }
     }
 }
 
