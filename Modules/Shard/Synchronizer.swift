@@ -121,6 +121,7 @@ final class Synchronizer {
     }
 
     private func awaitDisk(_ ticket: DiskTicket, _ done: @escaping (DiskFault?) -> Void) {
+        precondition(starts[ticket] == nil, "ticket \(ticket) is in flight already")
         let start = shard.now
         starts[ticket] = start
         shard.awaitDisk(ticket) { [self] outcome in
@@ -131,6 +132,7 @@ final class Synchronizer {
     }
 
     private func finish(_ partition: Partition, _ ticket: DiskTicket, _ fault: DiskFault?) {
+        precondition(!partition.needsSynchronize, "\(partition.folder) did not wait for ticket \(ticket)")
         partition.synchronizeCompleted(ticket, fault: fault)
         consider(partition)
         shard.checkpointIfDue(partition)
@@ -142,6 +144,7 @@ final class Synchronizer {
         let ticket = shard.nextTicket()
         var members: [Partition] = []
         while journal?.hasRoom == true, let partition = queued.popFirst() {
+            precondition(partition.isQueuedForJournal, "\(partition.folder) is queued for the journal twice")
             partition.isQueuedForJournal = false
             if add(partition, ticket) {
                 members.append(partition)
@@ -194,5 +197,20 @@ final class Synchronizer {
         shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { [self] in isJournalPaused = false }
         // A submission that fails at once does so at the end of a round, so the files need another one.
         shard.schedule(afterMilliseconds: 0) {}
+    }
+
+    // MARK: Invariants
+
+    /// Traps if the ring could overwrite what a log relies on, or if a partition waits for a write that will not come.
+    func checkInvariants() {
+        guard let journal else { return }
+        journal.checkInvariants()
+        var queuedCount = 0
+        for partition in shard.partitions.values {
+            journal.checkInvariants(of: partition.log)
+            if partition.isQueuedForJournal { queuedCount += 1 }
+        }
+        // The queue may also hold partitions that the shard has given up.
+        precondition(queuedCount <= queued.count, "\(queuedCount) partitions wait in a queue of \(queued.count)")
     }
 }

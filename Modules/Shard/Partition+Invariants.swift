@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Replication
+internal import StorageEngine
+
+extension BrokerShard {
+    /// Traps if a partition, its log or the journal contradicts itself. The simulator calls this after each round.
+    ///
+    /// - Parameter thoroughly: See `PartitionLog.checkInvariants`.
+    package func checkInvariants(thoroughly: Bool) {
+        for partition in partitions.values { partition.checkInvariants(thoroughly: thoroughly) }
+        synchronizer.checkInvariants()
+    }
+}
+
+extension Partition {
+    fileprivate func checkInvariants(thoroughly: Bool) {
+        log.checkInvariants(thoroughly: thoroughly)
+        precondition(!hasStaged, "\(folder): the round left appends staged from \(log.writtenOffset) on")
+        precondition(isLeader == (follower == nil), "\(folder) has both roles or none in epoch \(leaderEpoch)")
+        guard case .open = log.state else { return }
+        if let leader { checkInvariants(of: leader) } else { checkInvariantsOfFollower() }
+    }
+
+    private func checkInvariants(of leader: LeaderReplica) {
+        let (start, stable, written) = (log.logStartOffset, lastStableOffset, log.writtenOffset)
+        precondition(start <= stable, "\(folder) starts at \(start) and is stable up to \(stable)")
+        precondition(stable <= highWatermark, "\(folder) is stable up to \(stable) and committed to \(highWatermark)")
+        // A log that was just opened calls less durable than the leaders before this one may have committed.
+        let safe = max(leader.durableEnd, leader.epochStart)
+        precondition(highWatermark <= safe, "\(folder) is committed up to \(highWatermark) and safe up to \(safe)")
+        precondition(safe <= written, "\(folder) is safe up to \(safe) and written up to \(written)")
+        precondition(leader.logEnd == written, "\(folder) replicates up to \(leader.logEnd) of \(written)")
+        precondition(leader.leaderEpoch == leaderEpoch, "\(folder) leads in \(leader.leaderEpoch), not \(leaderEpoch)")
+        precondition(log.latestEpoch <= leaderEpoch, "\(folder) leads in \(leaderEpoch) after \(log.latestEpoch)")
+    }
+
+    private func checkInvariantsOfFollower() {
+        let written = log.writtenOffset
+        // If the disk fails while the log restarts, the log may be left empty at its old start.
+        let isEmpty = written == log.logStartOffset
+        precondition(highWatermark <= written || isEmpty, "\(folder) is committed up to \(highWatermark) of \(written)")
+        precondition(!hasDeadlines, "\(folder) follows in \(leaderEpoch), and clients wait for its high watermark")
+        precondition(verifications.isEmpty, "\(folder) follows, and verifies \(verifications.count) transactions")
+        precondition(replicator == nil, "\(folder) follows in \(leaderEpoch), and sends to other replicas")
+    }
+}
