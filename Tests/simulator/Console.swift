@@ -18,7 +18,9 @@ enum Console {
         row("sectors lost by power cuts", "\(summary.tally.lostSectors)")
         row("sectors torn", "\(summary.tally.tornSectors)")
         row("names lost", "\(summary.tally.lostNameChanges)")
-        row("segments compacted", "\(summary.tally.compactedSegments)")
+        for milestone in Milestone.allCases {
+            row(milestone.rawValue, "\(summary.tally.milestones[milestone, default: 0])")
+        }
     }
 
     private static func row(_ name: String, _ value: String) {
@@ -34,6 +36,8 @@ enum Console {
         row("time of a message", "\(options.latency / 1000) µs")
         row("time of a synchronize", "\(options.synchronizeTime / 1000) µs")
         row("faults", options.faults.map(\.rawValue).sorted().joined(separator: " "))
+        guard options.scene == .brokers else { return }
+        row("workloads", options.workloads.map(\.rawValue).sorted().joined(separator: " "))
     }
 
     static func show(_ shrinking: Shrinking) {
@@ -62,16 +66,16 @@ enum Console {
         if run.violation != nil { throw ExitCode.failure }
     }
 
-    /// A batch in which a kind of fault hardly happened proves nothing about it.
+    /// A batch in which a kind of fault or a milestone hardly happened proves nothing about it.
     static func demandFloor(_ summary: Summary) throws {
         let hours = Double(summary.virtualTime) / 3.6e12
         let rare = Fault.allCases.filter { Double(summary.tally[$0]) < Double($0.floorPerHour) * hours }
-        var missing = rare.map(\.rawValue)
-        if Double(summary.tally.compactedSegments) < FaultTally.compactedSegmentsPerHour * hours {
-            missing.append("compaction")
+        let unreached = Milestone.allCases.filter {
+            Double(summary.tally.milestones[$0, default: 0]) < Double($0.floorPerHour) * hours
         }
+        let missing = rare.map(\.rawValue) + unreached.map(\.rawValue)
         guard missing.isEmpty else {
-            print("\nreached too seldom: \(missing.joined(separator: " "))")
+            print("\nreached too seldom: \(missing.joined(separator: ", "))")
             throw ExitCode.failure
         }
     }

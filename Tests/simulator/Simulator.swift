@@ -35,7 +35,7 @@ struct Simulator: AsyncParsableCommand {
     @Flag(help: "Show what the seed draws and end.")
     var options = false
 
-    @Flag(help: "Demand that every kind of fault was reached often enough for the time that was simulated.")
+    @Flag(help: "Demand that every fault and milestone was reached often enough for the time that was simulated.")
     var floor = false
 
     @Flag(inversion: .prefixedNo, help: "Look for the fewest kinds of faults that still make a failing seed fail.")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import AdminFrontEnd
 import ClusterControl
 import Consensus
 import ControllerNode
@@ -10,6 +10,7 @@ import Primitives
 import RecordBatch
 import Replication
 import Settings
+import Shard
 import Simulation
 import StorageEngine
 import WireProtocol
@@ -18,7 +19,7 @@ import WireProtocol
     import Glibc
 #endif
 
-/// Brokers and controllers as they run, and clients that produce and consume with Kafka's protocol.
+/// Brokers and controllers as they run, and clients that produce, consume and run the `Workload`s in Kafka's protocol.
 ///
 /// Nothing of them is replaced but sockets, threads and the disk. So they are held to what their clients see, and to what
 /// their logs hold in the end.
@@ -35,7 +36,7 @@ package final class BrokersScene: Scene, ControllerHost {
     private var brokers: [NodeID: SimulatedBroker] = [:]
     package var machines: [Machine] { quorum.machines + brokerMachines }
     /// As of the newest publication of any controller.
-    private var image = MetadataImage()
+    private(set) var image = MetadataImage()
     private var imageEnd = Offset.zero
 
     let shardCount: Int
@@ -56,6 +57,11 @@ package final class BrokersScene: Scene, ControllerHost {
     private var histories: [RecordHistory] = []
     private var producers: [KafkaProducer] = []
     private var readers: [KafkaReader] = []
+    private var trimmers: [KafkaTrimmer] = []
+    private let groupChecker: GroupChecker
+    private var members: [GroupMember] = []
+    private var transactions: TransactionWorkload?
+    var stableReaders: [KafkaStableReader] = []
     private var producerIDs: Set<ProducerID> = []
     private var audit: LogAudit?
 
@@ -66,14 +72,19 @@ package final class BrokersScene: Scene, ControllerHost {
         self.network = network
         metadata = MetadataChecker(world: world)
         durability = DurabilityChecker(world: world)
+        groupChecker = GroupChecker(world: world)
         ids = (1...Int32(world.options.brokerCount)).map { NodeID($0) }
         shardCount = world.streams.workload.pick([1, 2, 2, 3])
         inFlightByteCountMax = world.streams.workload.pick([1, 10_000, 1 << 20])
         valueByteCountMax = world.streams.workload.pick([300, 300, 300, 50_000])
         partitionCount = Int32(world.streams.workload.number(in: 1...3))
-        segmentMilliseconds = world.streams.workload.pick([500, 5_000, 3_600_000])
-        // Who moves may leave the only whole replica behind.
-        let mayDamage = !world.options.faults.contains(.reassignment)
+        // Compaction leaves the active segment alone, so it needs segments that roll.
+        let compacts = world.options.workloads.contains(.compaction)
+        segmentMilliseconds = world.streams.workload.pick([500, 5_000, compacts ? 2_000 : 3_600_000])
+        // A move may leave the only whole replica behind, and the others may have removed what a repair needs.
+        let mayDamage =
+            !world.options.faults.contains(.reassignment)
+            && world.options.workloads.isDisjoint(with: [.compaction, .trimming])
         victim = mayDamage ? world.streams.workload.pick(ids) : nil
         // Nothing is shortened where one is enough.
         let mayShorten = mayDamage && world.options.faults.contains(.shortenedFile)
@@ -87,10 +98,22 @@ package final class BrokersScene: Scene, ControllerHost {
                 "myelin.journal.bytes": "\(world.streams.workload.pick([0, 16 << 10, 64 << 10, 64 << 10, 2 << 20]))",
                 "myelin.clock.skew.max.ms": "1000000000000",
                 "myelin.metadata.snapshot.records": "\(world.streams.workload.pick([20, 1000]))",
+                "offsets.topic.num.partitions": "\(world.streams.workload.number(in: 1...2))",
+                "transaction.state.log.num.partitions": "\(world.streams.workload.number(in: 1...2))",
+                "group.min.session.timeout.ms": "100",
+                "group.initial.rebalance.delay.ms": "200",
+                // For the output of the transactions and for the coordinators' topics.
+                "log.roll.ms": compacts ? "5000" : "3600000",
+                "log.cleaner.backoff.ms": "1000",
+                "log.cleaner.min.cleanable.ratio": "0.3",
+                "log.segment.delete.delay.ms": "2000",
             ], limits: RaftLimits())
         quorum.host = self
+        if has(.transactions) { transactions = TransactionWorkload(scene: self) }
         for id in ids { addMachine(id) }
     }
+
+    func has(_ workload: Workload) -> Bool { world.options.workloads.contains(workload) }
 
     private func addMachine(_ id: NodeID) {
         let machine = Machine(world: world, network: network, address: address(id))
@@ -128,20 +151,14 @@ package final class BrokersScene: Scene, ControllerHost {
 
     func anyBroker() -> NodeID { world.streams.workload.pick(ids) }
 
-    func newClient(_ number: Int64) -> SimulatedProcess {
-        world.lives += 1
-        let process = SimulatedProcess(
-            world: world, address: NodeAddress(.client, number), life: world.lives, wallOffset: 0)
-        network.join(process)
-        return process
-    }
-
     private var topicID: TopicID? { image.topic(named: Self.topic)?.id }
 
     private var partitions: [PartitionID] {
         topicID.map { topic in histories.indices.map { PartitionID(topic: topic, index: PartitionIndex(Int32($0))) } }
             ?? []
     }
+
+    var partitionIndexes: [PartitionIndex] { (0..<partitionCount).map { PartitionIndex($0) } }
 
     func history(of index: PartitionIndex) -> RecordHistory { histories[Int(index.rawValue)] }
 
@@ -180,27 +197,25 @@ package final class BrokersScene: Scene, ControllerHost {
 
     /// After each round of a shard: what its replicas claim.
     func observe(_ broker: SimulatedBroker, _ shard: BrokerShard) {
+        if broker.process.isAlive { shard.checkInvariants(thoroughly: world.checksThoroughly) }
         let failureCount = machine(of: broker).disk.faults.plannedFailures
         if diskFailureCounts.updateValue(failureCount, forKey: broker.id) ?? 0 < failureCount {
             mayCutPowerSoon(of: machine(of: broker))
         }
         for partition in shard.partitions.values where partition.topic == Self.topic {
             durability.observe(partition, at: broker)
-            guard partition.isLeader, Int(partition.id.index.rawValue) < histories.count else { continue }
-            history(of: partition.id.index).leads(
+            guard Int(partition.id.index.rawValue) < histories.count else { continue }
+            let history = history(of: partition.id.index)
+            history.starts(at: partition.log.logStartOffset, on: broker.process.address)
+            guard partition.isLeader else { continue }
+            history.starts(at: partition.log.logStartOffset, in: partition.leaderEpoch)
+            history.leads(
                 partition.leaderEpoch, partition.highWatermark, at: broker.process.address, life: broker.process.life)
         }
     }
 
     func gave(_ id: ProducerID) {
         world.check(producerIDs.insert(id).inserted, "a producer id is given once", "\(id)")
-    }
-
-    func cannotStart(_ broker: SimulatedBroker, _ failure: StartFailure) {
-        guard case .folderUnusable(_, let fault) = failure else {
-            return world.fail("a broker starts on its folder", "\(broker.process.address): \(failure)")
-        }
-        failed(broker.process, fault)
     }
 
     /// The cluster does not take it; it is started again later.
@@ -229,26 +244,35 @@ package final class BrokersScene: Scene, ControllerHost {
     }
 
     private func beginClients() {
-        histories = (0..<Int(partitionCount)).map { RecordHistory(world: world, name: "partition \($0)") }
-        var number: Int64 = 0
-        for partition in 0..<partitionCount {
-            for _ in 0..<2 {
-                number += 1
-                producers.append(KafkaProducer(number: number, partition: partition, scene: self))
-            }
-            for _ in 0..<2 {
-                number += 1
-                readers.append(KafkaReader(number: number, partition: partition, scene: self))
-            }
+        histories = partitionIndexes.map {
+            RecordHistory(world: world, name: "partition \($0)", isCompacted: has(.compaction))
+        }
+        for index in partitionIndexes {
+            let partition = TopicPartition(topic: Self.topic, partition: index)
+            let first = 10 * Int64(index.rawValue)
+            let writing = [1, 2].map { KafkaProducer(number: first + $0, partition: partition, scene: self) }
+            producers += writing
+            readers += [3, 4].map { KafkaReader(number: first + $0, partition: partition, scene: self) }
+            guard has(.trimming) else { continue }
+            trimmers.append(KafkaTrimmer(number: first + 5, partition: partition, producers: writing, scene: self))
+        }
+        for number in 0..<(has(.groups) ? world.streams.workload.number(in: 2...3) : 0) {
+            let process = newClient(1000 + Int64(number))
+            let port = KafkaGroupPort(of: process, in: self)
+            members.append(
+                GroupMember(process: process, port: port, partitions: partitionIndexes, checker: groupChecker))
         }
         for producer in producers { producer.work() }
         for reader in readers { reader.work() }
+        for trimmer in trimmers { trimmer.work() }
+        for member in members { member.work() }
+        transactions?.begin()
     }
 
     /// What operators do: they make the topic, start what must be started anew, and restart brokers in order.
     private func operate() {
         world.after(world.streams.process.span(.milliseconds(200), .seconds(2))) { [self] in
-            if topicID == nil { createTopic() }
+            if topicID == nil { createTopics() }
             for broker in running where broker.shards.contains(where: \.needsRestart) {
                 world.note("restart", broker.process.address)
                 machine(of: broker).kill()
@@ -265,16 +289,22 @@ package final class BrokersScene: Scene, ControllerHost {
         }
     }
 
-    private func createTopic() {
+    private func createTopics() {
         guard image.brokers().count(where: \.isActive) >= ids.count else { return }
-        let topic = NewTopic(
+        let configs: [NewTopic.Config] = [
+            .init(name: "cleanup.policy", value: has(.compaction) ? "compact,delete" : "delete"),
+            // Clocks of brokers jump.
+            .init(name: "message.timestamp.after.max.ms", value: "1000000000000"),
+        ]
+        let input = NewTopic(
             name: Self.topic, partitionCount: partitionCount, replicationFactor: 3,
-            configs: [
-                .init(name: "segment.ms", value: "\(segmentMilliseconds)"),
-                // Clocks of brokers jump.
-                .init(name: "message.timestamp.after.max.ms", value: "1000000000000"),
-            ])
-        _ = submit(CreateTopics([topic]))
+            configs: configs + [.init(name: "segment.ms", value: "\(segmentMilliseconds)")])
+        let output = transactions.map {
+            NewTopic(
+                name: TransactionWorkload.topic, partitionCount: Int32($0.outputs.count), replicationFactor: 3,
+                configs: configs)
+        }
+        _ = submit(CreateTopics([output, input].compactMap(\.self)))
     }
 
     // MARK: Faults
@@ -330,7 +360,7 @@ package final class BrokersScene: Scene, ControllerHost {
             }
     }
 
-    private func replica(_ id: PartitionID, at node: NodeID) -> Partition? {
+    func replica(_ id: PartitionID, at node: NodeID) -> Partition? {
         broker(at: address(node))?.shards.lazy.compactMap { $0.partitions[id] }.first
     }
 
@@ -407,7 +437,9 @@ package final class BrokersScene: Scene, ControllerHost {
         guard topicID != nil, !wantsMore, running.count == ids.count, running.allSatisfy(\.isServing) else {
             return false
         }
-        guard producers.allSatisfy(\.isDone), readers.allSatisfy(\.isDone) else { return false }
+        guard producers.allSatisfy(\.isDone), readers.allSatisfy(\.isDone), unfinishedWorkload == nil else {
+            return false
+        }
         return partitions.allSatisfy { id in
             guard let state = image.partition(id), state.leader != .none,
                 state.inSyncReplicas.count == state.replicas.count
@@ -416,6 +448,16 @@ package final class BrokersScene: Scene, ControllerHost {
                 replica(id, at: node).map { $0.log.damages.isEmpty && !$0.isDoubtful } ?? false
             }
         }
+    }
+
+    /// What the group has yet to commit, or the transactions to copy.
+    private var unfinishedWorkload: String? {
+        guard !histories.isEmpty else { return nil }
+        let behind = partitionIndexes.filter { groupChecker.committedEnd(of: $0) != history(of: $0).end }
+        guard members.isEmpty || behind.isEmpty else {
+            return "\(behind) not committed by \(members.map(\.description))"
+        }
+        return transactions?.missing
     }
 
     package var whatIsMissing: String {
@@ -433,13 +475,17 @@ package final class BrokersScene: Scene, ControllerHost {
         let clients = producers.filter { !$0.isDone }.map(\.missing) + readers.filter { !$0.isDone }.map(\.missing)
         return
             "\(states.joined(separator: "; ")); not serving: \(down); \(clients); audit: \(audit?.missing ?? "not begun"); "
-            + "controllers: \(quorum.running.map(\.description))"
+            + "\(unfinishedWorkload ?? "workloads done"); controllers: \(quorum.running.map(\.description))"
     }
 
     package func end() {
         quorum.end()
         (brokers, producers, readers, audit) = ([:], [], [], nil)
+        (trimmers, members, transactions, stableReaders) = ([], [], nil, [])
     }
 
-    package func checkHistory() {}
+    package func checkHistory() {
+        for history in histories { history.checkHistory() }
+        transactions?.checkHistory()
+    }
 }

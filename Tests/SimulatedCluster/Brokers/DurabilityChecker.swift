@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
+import Shard
 import StorageEngine
 
-/// Checks that each replica still has, after a restart, what it called durable before.
+/// Checks that each replica still has, after a restart, what it called durable before, and nothing that it had deleted.
 ///
 /// Clients cannot see this promise break, because the other replicas usually make up for the loss.
 final class DurabilityChecker {
@@ -14,7 +14,7 @@ final class DurabilityChecker {
     }
 
     private let world: World
-    private var promises: [Replica: (end: Offset, life: Int)] = [:]
+    private var promises: [Replica: (start: Offset, end: Offset, life: Int)] = [:]
     private var released: Set<Replica> = []
 
     init(world: World) { self.world = world }
@@ -28,14 +28,19 @@ final class DurabilityChecker {
     func observe(_ partition: Partition, at broker: SimulatedBroker) {
         let (replica, life) = (Replica(node: broker.id, partition: partition.id), broker.process.life)
         guard !released.contains(replica) else { return }
-        let promise = promises[replica] ?? (.zero, life)
+        let promise = promises[replica] ?? (.zero, .zero, life)
+        let start = partition.log.logStartOffset
         if promise.life != life {
             let end = partition.log.damages.map(\.offsets.lowerBound).min() ?? partition.log.writtenOffset
             world.check(
                 end >= promise.end, "a replica keeps what it called durable",
                 "\(broker.process.address) has partition \(partition.id.index) up to \(end), and had \(promise.end)")
+            world.check(
+                start >= promise.start, "a restart brings no deleted record back",
+                "\(broker.process.address) has partition \(partition.id.index) from \(start), not \(promise.start)")
         }
         // A truncation that the leader has ordered takes a part of the promise back.
-        promises[replica] = (min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset), life)
+        let end = min(max(promise.end, partition.log.durableOffset), partition.log.writtenOffset)
+        promises[replica] = (start, end, life)
     }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import KafkaFrontEnd
 import KafkaProtocol
 import Primitives
 import Transport

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
 import RecordBatch
+import Shard
 import WireProtocol
 
 /// Reads the whole log of every replica, as a replica that needs repair would, and holds it to the history.
@@ -10,6 +10,7 @@ final class LogAudit {
     private final class Reading {
         let id: PartitionID
         let node: NodeID
+        var start = Offset.zero
         var next = Offset.zero
         var batches: [Batch] = []
         var isDone = false
@@ -48,9 +49,14 @@ final class LogAudit {
     private func took(_ answer: ReplicaAnswerBytes, _ reading: Reading) {
         switch answer.response.outcome {
         case .given: take(answer.batches, reading)
+        case .outOfRange where reading.next < answer.response.logStartOffset:
+            (reading.start, reading.next) = (answer.response.logStartOffset, answer.response.logStartOffset)
+            reading.batches = []
+            goOn(reading)
         case .outOfRange:
             reading.isDone = true
-            scene.history(of: reading.id.index).check(whole: reading.batches, of: scene.address(reading.node))
+            scene.history(of: reading.id.index).check(
+                whole: reading.batches, from: reading.start, of: scene.address(reading.node))
         case .damaged, .notHere, .unspecified:
             // It is repaired, and the audit begins anew.
             readings = []

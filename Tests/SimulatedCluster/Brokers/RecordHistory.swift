@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
 import RecordBatch
 
 /// Holds one partition to what its clients were told and shown, by whomever: an offset that was acknowledged or read holds
-/// the same batch for ever.
+/// the same batch for ever, unless a client deletes it or compaction finds later records of its keys.
 final class RecordHistory {
     struct Seen: Equatable {
         let end: Offset
         let checksum: UInt32
+        let writing: Writing
     }
 
     /// Which batch of which producer (KIP-98).
@@ -37,7 +37,18 @@ final class RecordHistory {
     /// End of what was acknowledged or read.
     private(set) var end = Offset.zero
 
-    init(world: World, name: String) { (self.world, self.name) = (world, name) }
+    private var logStarts: [LeaderEpoch: Offset] = [:]
+    /// Clients have asked to delete the records below this offset, whether or not that has happened.
+    private(set) var deletableEnd = Offset.zero
+    /// Nil unless the partition is compacted.
+    private let compaction: CompactionAudit?
+
+    init(world: World, name: String, isCompacted: Bool) {
+        (self.world, self.name) = (world, name)
+        compaction = isCompacted ? CompactionAudit(world: world, name: name) : nil
+    }
+
+    private var committedEnd: Offset { highWatermarks.values.max() ?? .zero }
 
     /// Batches that were acknowledged or read.
     var count: Int { seen.count }
@@ -47,10 +58,9 @@ final class RecordHistory {
     /// A producer was told that the partition ends elsewhere: its batch is never to be seen, and what is there can be read.
     func refused(_ batch: Batch, endingAt end: Offset) {
         sent[batch.header.checksum] = nil
-        let committed = highWatermarks.values.max() ?? .zero
         world.check(
-            end <= committed, "another end is told when it is committed",
-            "\(name): \(end), and \(committed) is committed")
+            end <= committedEnd, "another end is told when it is committed",
+            "\(name): \(end), and \(committedEnd) is committed")
     }
 
     /// A producer was told where its batch is.
@@ -60,6 +70,7 @@ final class RecordHistory {
         see(
             base..<base + Int64(header.lastOffsetDelta) + 1, header.checksum, Writing(header),
             by: "a producer's acknowledgement")
+        compaction?.acknowledged(batch, at: base)
     }
 
     /// Somebody was given a batch of the log.
@@ -68,6 +79,9 @@ final class RecordHistory {
         world.check(
             batch.computedChecksum == header.checksum, "readers get whole batches",
             "\(name): \(reader) at \(header.baseOffset)")
+        if let compaction, !sent.keys.contains(header.checksum) {
+            return compaction.read(batch, by: reader, within: deletableEnd..<max(deletableEnd, committedEnd))
+        }
         world.check(
             sent.keys.contains(header.checksum), "only what was sent is read",
             "\(name): \(reader) at \(header.baseOffset)")
@@ -80,7 +94,7 @@ final class RecordHistory {
                 offsets.lowerBound == expected, "a condition holds for what is stored",
                 "\(name): \(reader) finds at \(offsets.lowerBound) what was meant for \(expected)")
         }
-        let now = Seen(end: offsets.upperBound, checksum: checksum)
+        let now = Seen(end: offsets.upperBound, checksum: checksum, writing: writing)
         let before = seen.updateValue(now, forKey: offsets.lowerBound)
         world.check(
             before == nil || before == now, "what was acknowledged or read stays",
@@ -90,6 +104,33 @@ final class RecordHistory {
             place == nil || place == offsets.lowerBound, "no batch is stored twice",
             "\(name): \(reader) finds \(writing) at \(offsets.lowerBound), and it was seen at \(place!)")
         end = max(end, offsets.upperBound)
+    }
+
+    // MARK: Trimming
+
+    func willTrim(below offset: Offset) { deletableEnd = max(deletableEnd, offset) }
+
+    /// A client that asked to delete the records below `offset` was told where the log starts.
+    func trimmed(below offset: Offset, start: Offset, by client: NodeAddress) {
+        world.note("trims", client, offset.rawValue, start.rawValue)
+        world.check(start >= offset, "DeleteRecords moves the log start", "\(name): to \(start), not \(offset)")
+        starts(at: start, on: client)
+        if start == offset { world.tally.reach(.logTrimmed) }
+    }
+
+    /// A replica, leading or not, has the records from `start` on.
+    func starts(at start: Offset, on node: NodeAddress) {
+        world.check(
+            start <= deletableEnd, "only what a client deleted is gone",
+            "\(name): \(node) starts at \(start), and \(deletableEnd) was asked for")
+    }
+
+    /// The leader of an epoch has the records from `start` on.
+    func starts(at start: Offset, in epoch: LeaderEpoch) {
+        let before = logStarts.updateValue(start, forKey: epoch) ?? .zero
+        world.check(
+            start >= before, "the log start never goes back in an epoch",
+            "\(name): \(before), then \(start) in \(epoch)")
     }
 
     // MARK: Leaders
@@ -120,24 +161,38 @@ final class RecordHistory {
     // MARK: The end
 
     /// What a whole log of one replica holds in the end.
-    func check(whole log: [Batch], of node: NodeAddress) {
-        var next: [ProducerID: Int32] = [:]
-        var end = Offset.zero
+    func check(whole log: [Batch], from start: Offset, of node: NodeAddress) {
+        // The log start may lie inside the first batch.
+        var end = min(start, log.first?.header.baseOffset ?? start)
+        let first = end
         for batch in log {
             let header = batch.header
             world.check(
                 header.baseOffset == end, "a log has no gap", "\(name): \(node) has \(header.baseOffset) after \(end)")
             end = header.nextOffset
-            let expected = next.updateValue(header.baseSequence + header.recordCount, forKey: header.producerID) ?? 0
-            world.check(
-                header.baseSequence == expected, "a producer's batches are stored in its order",
-                "\(name): \(node) has \(header.baseSequence) of \(header.producerID) at \(header.baseOffset), not \(expected)"
-            )
             read(batch, by: "\(node)")
         }
+        let count = seen.keys.count { $0 >= first }
         world.check(
-            end == self.end && log.count == seen.count, "in the end every replica has what was acknowledged or read",
-            "\(name): \(node) has \(log.count) batches up to \(end), not \(seen.count) up to \(self.end)")
+            end == self.end && (log.count == count || compaction != nil),
+            "in the end every replica has what was acknowledged or read",
+            "\(name): \(node) has \(log.count) batches up to \(end), not \(count) up to \(self.end)")
+    }
+
+    /// Every batch has been acknowledged, so the history is complete, including what is no longer in any log.
+    func checkHistory() {
+        var next: [ProducerID: Int32] = [:]
+        var end = Offset.zero
+        for (base, batch) in seen.sorted(by: { $0.key < $1.key }) {
+            world.check(base == end, "a log has no gap", "\(name): \(base) after \(end)")
+            end = batch.end
+            let (producer, sequence) = (batch.writing.producer, batch.writing.sequence)
+            let expected = next.updateValue(sequence + Int32(end.distance(from: base)), forKey: producer) ?? 0
+            world.check(
+                sequence == expected, "a producer's batches are stored in its order",
+                "\(name): \(sequence) of \(producer) at \(base), not \(expected)")
+        }
+        compaction?.checkHistory()
     }
 }
 

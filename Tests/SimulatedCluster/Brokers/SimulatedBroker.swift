@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
+import AdminFrontEnd
 import ClusterControl
 import ControllerNode
+import KafkaFrontEnd
 import Metadata
 import NodeRuntime
 import Primitives
 import Settings
+import Shard
 import Simulation
 import StorageEngine
 import WireProtocol
@@ -58,12 +60,15 @@ final class SimulatedBroker {
                     name: "PLAINTEXT", host: "broker", port: UInt16(id.rawValue), securityProtocol: .plaintext)
             ], rack: identity.rack, cluster: folder.clusterID, directory: folder.directory, previousEpoch: previous)
         shared = SharedDisk(disk, shardCount: scene.shardCount)
-        let limits = BrokerLimits(settings, shardCount: scene.shardCount)
+        let limits = BrokerLimits(settings)
+        let kafka = KafkaService.Shared()
         lanes = shared.views.indices.map { ShardLane(self, index: $0) }
         for (index, view) in shared.views.enumerated() {
-            lanes[index].shard = BrokerShard(
+            let shard = BrokerShard(
                 index: index, node: identity, limits: limits, disk: view, driver: lanes[index],
                 entropy: entropy.split(), logger: scene.log(of: process))
+            KafkaService.serve(on: shard, shared: kafka)
+            lanes[index].shard = shard
         }
         let controllerConnection = SimulatedControllerConnection(process: process, quorum: scene.quorum) {
             [unowned self] body in
@@ -128,7 +133,8 @@ final class SimulatedBroker {
         for index in lanes.indices {
             round(on: index) { shard in
                 shard.replicator.links = SimulatedReplicaLinks(of: self, shard: index)
-                shard.repairer.reader = SimulatedReplicaReader(of: self, shard: index)
+                let peers = SimulatedPeers(of: self, shard: index)
+                (shard.repairer.reader, shard.peerCalls) = (peers, peers)
             }
         }
         round(on: BrokerShard.controllerShard) { _ in client.start { [unowned self] in open() } }
@@ -138,19 +144,20 @@ final class SimulatedBroker {
     private func open() {
         let home = BrokerShard.controllerShard
         let shard = lanes[home].shard!
-        shard.controllerPort = client
+        shard.duties?.controllerPort = client
         client.subscribe { [unowned shard] publication in shard.distribute(publication) }
-        do throws(StartFailure) { try shard.openDirectory() } catch { return scene.cannotStart(self, error) }
+        do throws(DiskFault) { try shard.openDirectory() } catch { return scene.failed(process, error) }
         shard.openPartitions { [unowned self] in
             join(shard)
             scrubLater()
+            if scene.has(.compaction) { shard.startCleaner(with: SimulatedCleanerWorker(of: self, on: disk)) }
         }
     }
 
     private func join(_ shard: BrokerShard) {
         let membership = Membership(shard: shard, registration: registration)
         self.membership = membership
-        shard.membership = membership
+        shard.duties?.membership = membership
         membership.registrationRefused = { [unowned self] refusal in scene.refused(self, refusal.description) }
         membership.join(rpc: RPCEndpoint(host: "broker", port: UInt16(id.rawValue))) { [unowned self] result in
             switch result {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import BrokerNode
 import Primitives
+import Shard
 import WireProtocol
 
 /// The streams by which a shard of a leader pushes frames, over the network of the simulator.

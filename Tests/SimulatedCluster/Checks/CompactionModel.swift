@@ -11,6 +11,17 @@ struct KeyedRecord: Hashable {
     let value: SharedBytes?
 }
 
+extension Batch {
+    /// The records, with the offsets that they have if the batch stands at `base`.
+    func keyedRecords(at base: Offset, using decompressor: Decompressor) throws(RecordsError) -> [KeyedRecord] {
+        let shift = base.rawValue - header.baseOffset.rawValue
+        var records = try Records(self, using: decompressor)
+        return try records.remaining().map {
+            KeyedRecord(offset: $0.offset.rawValue + shift, key: $0.key, value: $0.value)
+        }
+    }
+}
+
 /// What of a partition may be gone because it was compacted, worked out from its committed batches alone.
 struct CompactionModel {
     /// Whether tombstones and markers may go within a run (`delete.retention.ms`).

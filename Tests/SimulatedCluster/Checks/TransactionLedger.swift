@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Primitives
+import RecordBatch
 
 /// A record of the input: what a transaction carries over exactly once.
 struct InputRecord: Hashable {
@@ -26,7 +27,8 @@ final class TransactionLedger {
         var seenCount = 0
     }
 
-    private let world: World
+    let world: World
+    let decompressor = Decompressor()
     private var entries: [Entry] = []
     private var seen: [InputRecord: Int] = [:]
 

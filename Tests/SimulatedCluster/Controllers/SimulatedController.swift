@@ -59,6 +59,7 @@ final class SimulatedController: QuorumPort {
             return process.world.fail("committed metadata reads", "\(process.address): \(error)")
         case nil: break
         }
+        controller.checkLogInvariants(thoroughly: process.world.checksThoroughly)
         if controller.isActive { quorum.host?.decides(self, in: controller.term) }
         process.wake(at: controller.nextDeadline) { [self] in turn() }
     }

@@ -247,7 +247,9 @@ final class ReplicaBroker {
             propose(partition)
         }
         isEnding = false
-        if process.isAlive { disk.flushSubmissions() }
+        guard process.isAlive else { return }
+        disk.flushSubmissions()
+        for partition in partitions { partition.log.checkInvariants(thoroughly: world.checksThoroughly) }
     }
 
     private func send(_ partition: ReplicaPartition) {

@@ -109,7 +109,7 @@ extension ReplicaPartition {
         broker.world.note(
             "compacts", broker.process.address, Int64(id.index.rawValue), segment.baseOffset.rawValue,
             segment.nextOffset.rawValue)
-        broker.world.tally.compactedSegments += 1
+        broker.world.tally.reach(.segmentCompacted)
         var next = segment.baseOffset
         var found: [PartitionChecker.Batch] = []
         while next < segment.nextOffset {

@@ -268,13 +268,7 @@ final class ReplicaPartition {
     }
 
     private func keyedRecords(of batch: Batch, from base: Offset) -> [KeyedRecord] {
-        let first = batch.header.baseOffset.rawValue - base.rawValue
-        do throws(RecordsError) {
-            var records = try Records(batch, using: decompressor)
-            return try records.remaining().map {
-                KeyedRecord(offset: $0.offset.rawValue - first, key: $0.key, value: $0.value)
-            }
-        } catch {
+        do throws(RecordsError) { return try batch.keyedRecords(at: base, using: decompressor) } catch {
             broker.world.fail("records can be read", "\(log.folder) before \(batch.header.nextOffset): \(error)")
             return []
         }

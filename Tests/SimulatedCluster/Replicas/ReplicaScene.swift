@@ -24,6 +24,7 @@ package final class ReplicaScene: Scene {
     private var offsetsTopic: TopicID?
     /// In the scene of that name.
     private var transactions: TransactionWorkload! = nil
+    var stableReaders: [StableReader] = []
     private var lastProducerID: Int64 = 100_000
     let groupChecker: GroupChecker
     private var members: [GroupMember] = []
@@ -214,7 +215,12 @@ package final class ReplicaScene: Scene {
             number += 1
             consumers.append(ConsumingClient(number: number, partition: partition, scene: self))
         }
-        members = (0..<memberCount).map { GroupMember(number: $0, scene: self) }
+        members = (0..<memberCount).map { number in
+            let process = newClient(1000 + number)
+            return GroupMember(
+                process: process, port: ReplicaGroupPort(of: process, in: self), partitions: partitionIndexes,
+                checker: groupChecker)
+        }
         for member in members { member.work() }
         for producer in producers { producer.work() }
         for consumer in consumers { consumer.work() }
@@ -310,7 +316,7 @@ package final class ReplicaScene: Scene {
 
     package func end() {
         (brokers, transactions) = ([:], nil)
-        (producers, consumers, members) = ([], [], [])
+        (producers, consumers, members, stableReaders) = ([], [], [], [])
     }
 
     package var hasRecovered: Bool {

@@ -19,6 +19,15 @@ package protocol Scene: Disturbable {
 }
 
 extension Scene {
+    /// A process outside the machines, which no fault of theirs ends.
+    func newClient(_ number: Int64) -> SimulatedProcess {
+        world.lives += 1
+        let process = SimulatedProcess(
+            world: world, address: NodeAddress(.client, number), life: world.lives, wallOffset: 0)
+        network.join(process)
+        return process
+    }
+
     /// What is down starts again after a while.
     func supervise() {
         world.after(world.streams.process.span(.milliseconds(200), .seconds(4))) { [self] in

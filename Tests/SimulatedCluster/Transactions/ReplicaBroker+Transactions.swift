@@ -15,7 +15,7 @@ struct TransactionalProducer {
 }
 
 /// What became of a step of a transaction.
-enum StepAnswer {
+enum StepAnswer: Error {
     case done
     case again
     /// A later epoch of the producer has begun.

@@ -11,7 +11,6 @@ final class StableReader {
     private unowned let scene: ReplicaScene
     private unowned let ledger: TransactionLedger
     private(set) var next = Offset.zero
-    private let decompressor = Decompressor()
 
     init(number: Int64, partition: PartitionID, scene: ReplicaScene, ledger: TransactionLedger) {
         (self.partition, self.scene, self.ledger) = (partition, scene, ledger)
@@ -58,40 +57,11 @@ final class StableReader {
         }
     }
 
-    /// As clients do it: an aborted transaction begins with its first offset and ends with its marker.
     private func took(_ bytes: SharedBytes, _ aborted: [AbortedTransaction], from start: Offset) {
         guard start == next else { return }
-        var coming = aborted.sorted { ($0.firstOffset, $0.producerID) < ($1.firstOffset, $1.producerID) }[...]
-        var passedOver: Set<ProducerID> = []
-        var batches = Batches(bytes)
-        do {
-            while let batch = try batches.next() {
-                let header = batch.header
-                while let first = coming.first, first.firstOffset < header.nextOffset {
-                    passedOver.insert(first.producerID)
-                    coming.removeFirst()
-                }
-                if header.isControl {
-                    let isAbort = EndTransactionMarker(batch)?.outcome == .aborted
-                    if isAbort { passedOver.remove(header.producerID) }
-                } else if !header.isEmpty {
-                    let isVisible = !header.isTransactional || !passedOver.contains(header.producerID)
-                    scene.checker(of: partition).read(before: header.nextOffset.rawValue, isVisible: isVisible)
-                    if isVisible { try show(batch) }
-                }
-                next = max(next, header.nextOffset)
-            }
-        } catch { scene.world.fail("a reader gets whole batches", "\(error)") }
-    }
-
-    private func show(_ batch: Batch) throws {
-        var records = try Records(batch, using: decompressor)
-        for record in try records.remaining() {
-            guard let value = record.value else { continue }
-            var reader = ByteReader(value)
-            let number = Int(try reader.readInt64())
-            let partition = PartitionIndex(try reader.readInt32())
-            ledger.saw(InputRecord(partition: partition, offset: try reader.readInt64()), ofTransaction: number)
+        let end = ledger.read(bytes, aborted: aborted.map { ($0.firstOffset, $0.producerID) }) { header, isVisible in
+            scene.checker(of: partition).read(before: header.nextOffset.rawValue, isVisible: isVisible)
         }
+        next = max(next, end)
     }
 }

@@ -50,10 +50,7 @@ package struct FaultTally: Sendable, Equatable {
     package var tornSectors = 0
     /// Names made, renamed or removed that a power cut undid.
     package var lostNameChanges = 0
-    /// Segments that compaction has put in the place of others.
-    package var compactedSegments = 0
-    /// How many a virtual hour of all scenes must have.
-    package static let compactedSegmentsPerHour = 20.0
+    package private(set) var milestones: [Milestone: Int] = [:]
 
     package init() {}
 
@@ -62,12 +59,14 @@ package struct FaultTally: Sendable, Equatable {
         set { reached[Fault.place(of: fault)] = newValue }
     }
 
+    mutating func reach(_ milestone: Milestone) { milestones[milestone, default: 0] += 1 }
+
     package static func += (left: inout FaultTally, right: FaultTally) {
         for place in left.reached.indices { left.reached[place] += right.reached[place] }
         left.lostSectors += right.lostSectors
         left.tornSectors += right.tornSectors
         left.lostNameChanges += right.lostNameChanges
-        left.compactedSegments += right.compactedSegments
+        left.milestones.merge(right.milestones, uniquingKeysWith: +)
     }
 }
 

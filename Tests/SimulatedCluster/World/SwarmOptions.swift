@@ -32,6 +32,8 @@ package struct SwarmOptions: Sendable {
     package var synchronizeTime: Nanoseconds
     /// Lost messages of 1000, where `loss` is on.
     package var lostOf1000: Int
+    /// Used by the scene `brokers` only.
+    package var workloads: Set<Workload>
 
     package init(seed: UInt64, scene: Scene? = nil, without excluded: Set<Fault> = []) {
         var entropy = Entropy(seed: seed ^ 0x6f70_7469_6f6e_73)
@@ -48,5 +50,8 @@ package struct SwarmOptions: Sendable {
         latency = .microseconds(Int64(entropy.pick([100, 500, 5000])))
         synchronizeTime = .microseconds(Int64(entropy.pick([100, 1000, 10_000])))
         lostOf1000 = entropy.pick([1, 10, 50])
+        workloads = Set(Workload.allCases.filter { _ in entropy.chance(2, in: 5) })
+        // Logs are damaged only in runs that remove no records, and few runs can shorten a file: those are kept for it.
+        if on.contains(.shortenedFile), !on.contains(.reassignment) { workloads.subtract([.compaction, .trimming]) }
     }
 }

@@ -102,6 +102,9 @@ package final class World {
         if !condition { fail(invariant, details()) }
     }
 
+    /// Whether `checkInvariants` walks whole logs after this event. Doing so after each would dominate a run's time.
+    var checksThoroughly: Bool { eventCount.isMultiple(of: 64) }
+
     package func has(_ fault: Fault) -> Bool { isDisturbed && options.faults.contains(fault) }
 
     /// Whether a rare lawful thing should happen now: one time in `denominator`, in runs that do such things.

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import KafkaProtocol
+import Primitives
+import RecordBatch
+
+/// A producer with idempotence: several batches under way, sent again in order until each is acknowledged.
+///
+/// One in three appends on a condition, a batch at a time: only where the partition ends as far as it knows. Refused, it writes something
+/// else.
+final class KafkaProducer: PartitionClient {
+    private final class Outstanding {
+        let batch: Batch
+        let number: Int
+        var isSent = false
+
+        init(batch: Batch, number: Int) { (self.batch, self.number) = (batch, number) }
+    }
+
+    private let inFlightMax: Int
+    /// Where the partition has to end for the next batch; nil in a producer without conditions.
+    private var expectedEnd: Offset?
+    private var producer: BatchProducer?
+    private var sequence: Int32 = 0
+    private var batchCount = 0
+    private var outstanding: [Outstanding] = []
+    private var attempt = 0
+    private var isPreparing = false
+    private let compressor = Compressor()
+    /// Where the last batch begins that was acknowledged together with all before it.
+    private(set) var settledOffset = Offset.zero
+
+    override init(number: Int64, partition: TopicPartition, scene: BrokersScene) {
+        expectedEnd = scene.world.streams.workload.chance(1, in: 3) ? .zero : nil
+        // A replica that copies a compacted log learns only each producer's last batch, and can recognise only its retry.
+        let sendsOne = expectedEnd != nil || scene.has(.compaction)
+        inFlightMax = sendsOne ? 1 : scene.world.streams.workload.number(in: 1...5)
+        super.init(number: number, partition: partition, scene: scene)
+    }
+
+    var isDone: Bool { outstanding.isEmpty }
+    var missing: String { "\(process.address): \(outstanding.count) of \(batchCount) for \(leader ?? .none)" }
+
+    func work() {
+        world.after(world.streams.workload.span(.milliseconds(10), .milliseconds(400))) { [self] in
+            guard scene.wantsMore else { return }
+            // Counted from the oldest without an answer: the broker knows the last five again, and no more.
+            if producer != nil, batchCount - (outstanding.first?.number ?? batchCount) < inFlightMax {
+                outstanding.append(Outstanding(batch: nextBatch(), number: batchCount))
+                batchCount += 1
+            }
+            send()
+            work()
+        }
+    }
+
+    private func nextBatch() -> Batch {
+        guard let producer else { preconditionFailure("no producer id") }
+        var builder = BatchBuilder(
+            producer: BatchProducer(id: producer.id, epoch: producer.epoch, baseSequence: sequence))
+        let count = world.streams.workload.number(in: 1...4)
+        for _ in 0..<count {
+            var value = ByteWriter()
+            value.writeInteger(world.streams.workload.next())
+            let isLarge = world.streams.workload.chance(1, in: 8)
+            value.writeZeros(world.streams.workload.index(below: isLarge ? scene.valueByteCountMax : 300))
+            // Within a day of every clock: brokers forget producers that have been silent for longer.
+            builder.append(timestamp: Timestamp(1_750_000_000_000), key: nextKey(), value: value.shared)
+        }
+        sequence += Int32(count)
+        let batch = builder.build(using: compressor)
+        history.willSend(batch, ifEndsAt: expectedEnd)
+        return batch
+    }
+
+    /// Most keys come again soon, and some hardly ever.
+    private func nextKey() -> SharedBytes? {
+        guard scene.has(.compaction) else { return nil }
+        let keyCount = world.streams.workload.pick([8, 8, 8, 1000])
+        return SharedBytes("\(world.streams.workload.index(below: keyCount))")
+    }
+
+    private func send() {
+        guard producer != nil, let leader else { return prepare() }
+        let session = session(to: leader)
+        for entry in outstanding where !entry.isSent {
+            entry.isSent = true
+            request(entry.batch, over: session)
+        }
+    }
+
+    /// Gets what sending needs: an id, and who leads.
+    private func prepare() {
+        guard !isPreparing else { return }
+        isPreparing = true
+        guard producer != nil else {
+            var request = InitProducerIdRequest()
+            request.transactionalID = nil
+            return ask(request, version: 4, of: scene.anyBroker()) { [weak self] response in
+                self?.isPreparing = false
+                guard let self, let response, response.errorCode == 0 else { return }
+                let id = ProducerID(response.producerID)
+                scene.gave(id)
+                producer = BatchProducer(id: id, epoch: ProducerEpoch(response.producerEpoch), baseSequence: 0)
+            }
+        }
+        findLeader { [weak self] in
+            self?.isPreparing = false
+            guard let self, leader == nil else { return self?.send() ?? () }
+            retryLater()
+        }
+    }
+
+    private func request(_ batch: Batch, over session: KafkaSession) {
+        let request = ProduceRequest(batch, to: partition, ifEndsAt: expectedEnd)
+        let number = attempt
+        session.call(request, version: 11) { [weak self] response in
+            self?.answered(response?.responses.first?.partitionResponses.first, batch, number)
+        }
+        process.after(.seconds(3)) { [weak self] in
+            guard let self, number == attempt, outstanding.contains(where: { $0.batch == batch }) else { return }
+            failed(number)
+        }
+    }
+
+    private func answered(
+        _ answer: ProduceResponse.PartitionProduceResponse?, _ batch: Batch, _ number: Int
+    ) {
+        guard let answer else { return failed(number) }
+        let code = ErrorCode(rawValue: answer.errorCode)
+        switch code {
+        case .none?:
+            guard let place = outstanding.firstIndex(where: { $0.batch == batch }) else { return }
+            outstanding.remove(at: place)
+            if place == 0 { settledOffset = Offset(answer.baseOffset) }
+            history.acknowledged(batch, at: Offset(answer.baseOffset), by: process.address)
+            if expectedEnd != nil { expectedEnd = Offset(answer.baseOffset) + Int64(batch.header.recordCount) }
+        case .endOffsetChanged?:
+            guard outstanding.popLast() != nil else { return }
+            (expectedEnd, sequence) = (Offset(answer.baseOffset), batch.header.baseSequence)
+            history.refused(batch, endingAt: Offset(answer.baseOffset))
+        case .duplicateSequenceNumber?:
+            outstanding.removeAll { $0.batch == batch }
+        case let code? where code.invitesRetry: failed(number)
+        default:
+            world.fail("producers are refused for a reason", "\(process.address): code \(answer.errorCode)")
+        }
+    }
+
+    private func failed(_ number: Int) {
+        guard number == attempt else { return }
+        leaderIsUnknown()
+        retryLater()
+    }
+
+    private func retryLater() {
+        attempt += 1
+        disconnect()
+        for entry in outstanding { entry.isSent = false }
+        let number = attempt
+        world.after(world.streams.workload.span(.milliseconds(50), .milliseconds(300))) { [weak self] in
+            if let self, number == attempt { send() }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Settings
+import Shard
+import WireProtocol
+
+/// Makes one shard's calls to other brokers over the network of the simulator, which may lose, delay and repeat them.
+final class SimulatedPeers: ReplicaReader, PeerCalls {
+    private unowned let broker: SimulatedBroker
+    private let shard: Int
+
+    init(of broker: SimulatedBroker, shard: Int) { (self.broker, self.shard) = (broker, shard) }
+
+    func fetchLog(
+        of id: NodeID, host: String, port: Int, _ request: Replicas.FetchLogRequest,
+        withinMilliseconds milliseconds: Int64, done: @escaping (Result<ReplicaAnswerBytes, RPCError>) -> Void
+    ) {
+        ask(NodeID(Int32(port)), withinMilliseconds: milliseconds, { $0.fetchLog(request, reply: $1) }, then: done)
+    }
+
+    func call<Request, Response>(
+        _ id: NodeID, at endpoint: RPCEndpoint, _ method: UnaryMethod<Request, Response>, _ request: Request,
+        withinMilliseconds milliseconds: Int64, reply: @escaping (Result<Response, RPCError>) -> Void
+    ) {
+        let serve: (BrokerShard, @escaping (Response) -> Void) -> Void = { shard, respond in
+            let respond: (any Message) -> Void = { response in
+                guard let response = response as? Response else {
+                    preconditionFailure("\(response) is no \(Response.name)")
+                }
+                respond(response)
+            }
+            switch request {
+            case let request as TransactionPeers.WriteMarkersRequest: shard.serve(request, reply: respond)
+            case let request as TransactionPeers.VerifyRequest: shard.serve(request, reply: respond)
+            default: preconditionFailure("simulated brokers do not serve a \(Request.name)")
+            }
+        }
+        ask(id, withinMilliseconds: milliseconds, serve, then: reply)
+    }
+
+    private func ask<Answer>(
+        _ id: NodeID, withinMilliseconds milliseconds: Int64,
+        _ serve: @escaping (BrokerShard, @escaping (Answer) -> Void) -> Void,
+        then done: @escaping (Result<Answer, RPCError>) -> Void
+    ) {
+        let (scene, me) = (broker.scene, broker.process.address)
+        let target = scene.address(id)
+        var isAnswered = false
+        let answer: (Result<Answer, RPCError>) -> Void = { [weak broker, shard] result in
+            guard !isAnswered else { return }
+            isAnswered = true
+            broker?.round(on: shard) { _ in done(result) }
+        }
+        scene.network.send(from: me, to: target) {
+            guard let other = scene.broker(at: target) else { return }
+            other.round(on: other.anyShard()) { shard in
+                serve(shard) { found in scene.network.send(from: target, to: me) { answer(.success(found)) } }
+            }
+        }
+        broker.process.after(.milliseconds(milliseconds)) {
+            answer(.failure(RPCError(.deadlineExceeded, "no answer")))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import RecordBatch
+
+extension TransactionLedger {
+    /// Takes the batches of a `read_committed` fetch as clients do: an aborted transaction begins with its first offset
+    /// and ends with its marker.
+    ///
+    /// - Parameter observe: Called for each batch with records.
+    /// - Returns: The offset after the last batch.
+    func read(
+        _ bytes: SharedBytes, aborted: [(firstOffset: Offset, producer: ProducerID)],
+        observe: (BatchHeader, _ isVisible: Bool) -> Void
+    ) -> Offset {
+        var coming = aborted.sorted { $0 < $1 }[...]
+        var passedOver: Set<ProducerID> = []
+        var (batches, end) = (Batches(bytes), Offset.zero)
+        do {
+            while let batch = try batches.next() {
+                let header = batch.header
+                while let first = coming.first, first.firstOffset < header.nextOffset {
+                    passedOver.insert(first.producer)
+                    coming.removeFirst()
+                }
+                if header.isControl {
+                    let isAbort = EndTransactionMarker(batch)?.outcome == .aborted
+                    if isAbort { passedOver.remove(header.producerID) }
+                } else if !header.isEmpty {
+                    let isVisible = !header.isTransactional || !passedOver.contains(header.producerID)
+                    observe(header, isVisible)
+                    if isVisible { try show(batch) }
+                }
+                end = header.nextOffset
+            }
+        } catch { world.fail("a reader gets whole batches", "\(error)") }
+        return end
+    }
+
+    private func show(_ batch: Batch) throws {
+        var records = try Records(batch, using: decompressor)
+        for record in try records.remaining() {
+            guard let value = record.value else { continue }
+            var reader = ByteReader(value)
+            let number = Int(try reader.readInt64())
+            let partition = PartitionIndex(try reader.readInt32())
+            saw(InputRecord(partition: partition, offset: try reader.readInt64()), ofTransaction: number)
+        }
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What clients do in the scene `brokers` besides producing and consuming. Each run draws which of them it has.
+package enum Workload: String, CaseIterable, Sendable {
+    case transactions
+    case groups
+    case compaction
+    case trimming
+}
+
+/// Something that a workload is meant to reach. A batch of runs that hardly reaches it proves nothing about it.
+package enum Milestone: String, CaseIterable, Sendable {
+    case segmentCompacted = "segments compacted"
+    // The others are counted only in the scene `brokers`, by what its clients see.
+    case transactionCommitted = "brokers: transactions committed"
+    case abortedBatchSkipped = "brokers: aborted batches skipped"
+    case offsetsCommitted = "brokers: offset commits"
+    case oldGenerationRefused = "brokers: stale commits refused"
+    case compactedBatchRead = "brokers: compacted batches read"
+    case logTrimmed = "brokers: logs trimmed"
+
+    /// How often a virtual hour of all scenes must reach it, far below what batches reach.
+    package var floorPerHour: Int {
+        switch self {
+        case .segmentCompacted, .compactedBatchRead: 20
+        case .offsetsCommitted: 10
+        case .transactionCommitted, .logTrimmed: 2
+        case .abortedBatchSkipped, .oldGenerationRefused: 1
+        }
+    }
+}
