@@ -8,7 +8,7 @@ internal import StorageEngine
 
 /// Schedules compaction for the whole broker. It runs one pass at a time and keeps retrying partitions that fail.
 ///
-/// It runs on the controller's shard. Each pass belongs to its partition's shard, and a `CompactionWorker` does the I/O.
+/// It runs on the controller's shard. Each pass belongs to its partition's shard, and the worker does the I/O.
 package final class Cleaner {
     private unowned(safe) let shard: BrokerShard
     let worker: any CompactionWorker
