@@ -14,9 +14,10 @@ package struct Moment: Codable, Hashable, Sendable {
     /// nil if the text is not a valid date.
     package init?(_ text: String) {
         let parts = text.split(maxSplits: 1) { "Tt ".contains($0) }
+        // West of Greenwich, the year 9999 ends on the first day of UTC's year 10000.
+        guard let day = parts.first, day.count == 10 || day == "10000-01-01" else { return nil }
         // February the 30th would be read as a day in March.
-        guard let day = parts.first, day.count == 10, let start = try? Date("\(day)T00:00:00Z", strategy: .iso8601),
-            start.formatted(.iso8601).hasPrefix(day)
+        guard let start = try? Date("\(day)T00:00:00Z", strategy: .iso8601), start.formatted(.iso8601).hasPrefix(day)
         else { return nil }
         var (time, zone) = (parts.count > 1 ? String(parts[1]) : "23:59:59", "Z")
         if let start = time.firstIndex(where: { "Zz+-".contains($0) }) {

@@ -40,7 +40,7 @@ package final class BrokerShard {
     var lossLedgers: [PartitionID: LossLedger] = [:]
     package internal(set) var transactions: [PartitionIndex: TransactionCoordinatorDriver] = [:]
     /// Makes the calls that transactions need to other brokers. Nil in a node without RPC.
-    var peerCalls: PeerCalls?
+    package var peerCalls: (any PeerCalls)?
     /// Checks records against their schemas. Nil in a node without threads.
     var schemaAdmission: SchemaAdmission?
     package internal(set) var directory = DirectoryHealth.healthy

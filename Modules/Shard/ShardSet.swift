@@ -36,7 +36,7 @@ package final class ShardSet: @unchecked Sendable {
                 loop.onRoundEnd { self[index].endRound() }
                 let hello = Hello.node(shard.node.id, role: .broker, clusterID: shard.node.clusterID, wants: .broker)
                 shard.schemaAdmission = SchemaAdmission(shard: shard, shards: self)
-                shard.peerCalls = PeerCalls(loop: loop, hello: hello)
+                shard.peerCalls = RPCPeerCalls(loop: loop, hello: hello)
                 shard.replicator.links = RPCReplicaLinks(loop: loop, hello: hello) { event in
                     self[index].replicator.happened(event)
                 }
@@ -53,9 +53,7 @@ package final class ShardSet: @unchecked Sendable {
             let worker = CleanerWorker(
                 shards: self, dataDirectory: shard.node.dataDirectory,
                 bytesPerSecondMax: shard.node.settings[.cleanerBytesPerSecondMax])
-            let cleaner = Cleaner(shard: shard, worker: worker)
-            shard.duties?.cleaner = cleaner
-            cleaner.start()
+            shard.startCleaner(with: worker)
         }
     }
 

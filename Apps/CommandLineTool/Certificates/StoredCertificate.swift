@@ -4,6 +4,7 @@ import Certificates
 import ClusterSecurity
 import Foundation
 import Primitives
+import Text
 import Transport
 
 /// A certificate in a file.

@@ -16,8 +16,8 @@ struct ObservationTests {
     func everyMetricIsThere() async throws {
         try await NodeUnderTest.run { tested in
             let samples = await tested.samples()
-            for metric in MetricCatalogue.all { #expect(samples.names.contains(metric.name), "\(metric.name)") }
-            #expect(samples.names.count == MetricCatalogue.all.count)
+            for metric in MetricCatalogue.broker { #expect(samples.names.contains(metric.name), "\(metric.name)") }
+            #expect(samples.names.count == MetricCatalogue.broker.count)
             #expect(samples["myelin_requests_total{api=\"Produce\",error=\"NONE\"}"] == 0)
             #expect(samples["myelin_connections"] == 0)
             #expect(

@@ -5,7 +5,6 @@ import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
 import Primitives
-import Settings
 import Text
 
 struct AccessCheck: ParsableCommand, NodeCommand {
@@ -33,7 +32,10 @@ struct AccessCheck: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let (policy, image) = try await node.client.accessControl()
+        var authorizer = try await node.client.authorizer()
+        // During a rehearsal the user wants to know what the rules would decide.
+        authorizer?.policy.isRehearsal = false
+        let (policy, image) = (authorizer?.policy, authorizer?.image ?? SecurityImage())
         let checks = rules.entries(.allow).map { entry in
             let client = ClientIdentity(entry.principal, host: entry.host, listener: "")
             return AccessCheckReport.Check(
@@ -42,28 +44,6 @@ struct AccessCheck: ParsableCommand, NodeCommand {
         }
         try context.show(AccessCheckReport(checks: checks), as: outputOptions.output)
         guard checks.allSatisfy(\.verdict.isAllowed) else { throw UnhealthyResult() }
-    }
-}
-
-extension AdminClient {
-    /// The cluster's access policy and security state. A nil policy means that all access is allowed.
-    fileprivate func accessControl() async throws -> (policy: AccessPolicy?, image: SecurityImage) {
-        let answer = try await accessRules()
-        guard answer.isEnforced else { return (nil, SecurityImage()) }
-        var image = SecurityImage()
-        for entry in answer.rules.compactMap({ AccessControlEntry($0) }) { image.replay(.entryAdded(entry)) }
-        for user in try await users() {
-            for role in user.roles { image.replay(.roleGranted(role, to: .user(user.name))) }
-        }
-        let broker = Admin.ConfigResource.broker(try await clusterInfo().answeringNodeID.rawValue)
-        let (superUsers, isOpen) = ("super.users", "allow.everyone.if.no.acl.found")
-        let entries = try await describeConfigs([broker], names: [superUsers, isOpen]).flatMap(\.entries)
-        func value(_ name: String) -> String? { entries.first { $0.name == name }?.value }
-        return (
-            AccessPolicy(
-                superUsers: SuperUsers.read(value(superUsers))?.principals ?? [],
-                allowsWithoutEntries: value(isOpen) == "true"), image
-        )
     }
 }
 

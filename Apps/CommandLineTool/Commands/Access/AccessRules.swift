@@ -5,19 +5,6 @@ import ClusterSecurity
 import Text
 import WireProtocol
 
-extension AccessControlEntry {
-    /// Returns nil if the rule has values that this tool does not know, because the node is newer.
-    init?(_ rule: Admin.AccessRule) {
-        guard let kind = ResourceKind(word: rule.resourceType),
-            let match = ResourcePattern.Match(word: rule.patternType),
-            let principal = Principal(parsing: rule.principal), let operation = AccessOperation(word: rule.operation),
-            let permission = Permission(word: rule.permission)
-        else { return nil }
-        self.init(
-            permission, operation, on: ResourcePattern(kind, rule.resourceName, match), to: principal, from: rule.host)
-    }
-}
-
 extension Admin.AccessRule {
     init(_ entry: AccessControlEntry) {
         self = .filter(entry.pattern, entry.principal, entry.operation, from: entry.host)

@@ -4,6 +4,7 @@ import Certificates
 import ClusterSecurity
 import Foundation
 import Primitives
+import Text
 import Transport
 
 /// Certificates in plain words: one with all that is known of it, several in a table.
@@ -12,7 +13,7 @@ struct CertificateReport: Report {
     /// What to do next, for people.
     var advice: [String] = []
 
-    var document: Document { ["certificates": .list(certificates.map(\.document))] }
+    var document: JSONValue { ["certificates": .array(certificates.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
         if certificates.isEmpty { return ["no certificate ends soon"] }
@@ -28,14 +29,14 @@ struct CertificateReport: Report {
 }
 
 extension StoredCertificate {
-    fileprivate var document: Document {
+    fileprivate var document: JSONValue {
         [
-            "name": .text(name), "file": .text(path), "subject": .text("\(certificate.subject)"),
-            "issuer": .text("\(certificate.issuer)"),
-            "node": holder.node.map { ["cluster": .text($0.cluster), "role": .text($0.role.rawValue)] } ?? .null,
-            "hosts": .texts(holder.hosts), "validFrom": .time(certificate.notValidBefore.timestamp),
-            "validUntil": .time(certificate.notValidAfter.timestamp), "state": .text(state.word),
-            "serialNumber": .text(serialNumber),
+            "name": .string(name), "file": .string(path), "subject": .string("\(certificate.subject)"),
+            "issuer": .string("\(certificate.issuer)"),
+            "node": holder.node.map { ["cluster": .string($0.cluster), "role": .string($0.role.rawValue)] } ?? .null,
+            "hosts": .strings(holder.hosts), "validFrom": .time(certificate.notValidBefore.timestamp),
+            "validUntil": .time(certificate.notValidAfter.timestamp), "state": .string(state.word),
+            "serialNumber": .string(serialNumber),
         ]
     }
 
