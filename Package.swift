@@ -33,11 +33,10 @@ let strict: [SwiftSetting] = [
 
 /// The package of each module that is not ours.
 let packages = [
-    "ArgumentParser": "swift-argument-parser", "Crypto": "swift-crypto", "DequeModule": "swift-collections",
-    "GRDB": "GRDB.swift", "HTTPTypes": "swift-http-types", "HashTreeCollections": "swift-collections",
-    "HeapModule": "swift-collections", "Hummingbird": "hummingbird", "JWTKit": "jwt-kit", "Logging": "swift-log",
-    "Mustache": "swift-mustache", "NIOCore": "swift-nio", "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio",
-    "OrderedCollections": "swift-collections", "SwiftASN1": "swift-asn1", "X509": "swift-certificates", "Yams": "Yams",
+    "ArgumentParser": "swift-argument-parser", "DequeModule": "swift-collections", "GRDB": "GRDB.swift",
+    "HTTPTypes": "swift-http-types", "HashTreeCollections": "swift-collections", "HeapModule": "swift-collections",
+    "Hummingbird": "hummingbird", "Logging": "swift-log", "Mustache": "swift-mustache", "NIOCore": "swift-nio",
+    "NIOHTTP1": "swift-nio", "NIOPosix": "swift-nio", "OrderedCollections": "swift-collections", "Yams": "Yams",
 ]
 
 func dependencies(_ names: [String]) -> [Target.Dependency] {
@@ -78,16 +77,25 @@ func tests(_ subject: String, _ imports: [String], exclude: [String] = []) -> Ta
         swiftSettings: strict + Optimization.off.settings)
 }
 
+func fuzzer(_ name: String, _ imports: [String]) -> Target {
+    let target = program(name, at: "Tests/Fuzz/\(name)", .off, imports)
+    // Debian's default linker cannot read what the compiler makes of libFuzzer's counters.
+    target.linkerSettings = [.unsafeFlags(["-sanitize=fuzzer", "-use-ld=lld"])]
+    return target
+}
+
 let modules: [Target] = [
     // C, each behind the Swift modules that import it.
     cModule("CShims", links: ["isal", "uring"]),
     cModule("CCompression", links: ["z", "zstd", "lz4", "snappy"]),
     cModule("COpenSSL", links: ["ssl", "crypto"]),
+    cModule("CCurl", links: ["curl"]),
 
     // Base.
     module("Primitives", .on, ["CShims"]),
     module("Text", .on, ["Primitives"]),
     module("Cryptography", .on, ["COpenSSL"]),
+    module("Certificates", .off, ["COpenSSL", "Primitives", "Cryptography"]),
 
     // Formats.
     module("RecordBatch", .on, ["CCompression", "Primitives"]),
@@ -101,17 +109,14 @@ let modules: [Target] = [
     module("Governance", .on, ["Primitives"]),
     module("Tenancy", .off, ["Primitives", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "DequeModule"]),
-    module("Usage", .off, ["Primitives", "Metering"]),
+    module("Usage", .on, ["Primitives", "Text", "Metering"]),
     module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),
     module("Consensus", .off, ["Primitives"]),
-    module("Settings", .off, ["Primitives", "ClusterSecurity"]),
+    module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
     module(
         "ClusterControl", .off,
-        [
-            "Primitives", "ClusterSecurity", "Governance", "Tenancy", "Consensus", "Settings", "Metadata",
-            "HashTreeCollections",
-        ]),
+        ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "HashTreeCollections"]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives"]),
     module("Transactions", .on, ["Primitives"]),
@@ -120,102 +125,158 @@ let modules: [Target] = [
     // Mechanisms.
     module(
         "Transport", .unchecked,
-        ["COpenSSL", "Primitives", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOHTTP1", "NIOPosix"]),
-    module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore"]),
-    module("TokenCheck", .off, ["Primitives", "ClusterSecurity", "JWTKit"]),
-    module("Telemetry", .on, ["Primitives", "Logging"]),
+        ["COpenSSL", "Primitives", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
+    module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
+    module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Transport"]),
+    module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
+    module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
     // Clients.
-    module("AdminClient", .off, ["Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
+    module(
+        "AdminClient", .off,
+        ["Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Transport"]),
     module(
         "MyelinClient", .on,
         ["Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "ClusterSecurity", "Transport", "DequeModule"],
         exclude: ["MyelinClient.docc"]),
     module(
         "RegistryClient", .off,
-        ["Primitives", "Text", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport", "AdminClient"]),
+        [
+            "Primitives", "Text", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport", "HTTPCalls",
+            "AdminClient",
+        ]),
+    module("TopicLog", .off, ["Primitives", "MyelinClient"]),
 
     // Nodes.
     module(
-        "NodeRuntime", .off, ["Primitives", "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "Transport"]),
+        "NodeRuntime", .off,
+        ["Primitives", "Text", "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "Transport"]),
+    module(
+        "AdminPort", .off,
+        ["Text", "ClusterSecurity", "Settings", "Transport", "HTTPRouting", "Telemetry", "NodeRuntime"]),
     module(
         "ControllerNode", .off,
         [
-            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "Consensus", "Settings",
-            "Metadata", "ClusterControl", "Transport", "NodeRuntime",
+            "Primitives", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
+            "Consensus", "Settings", "Metadata", "ClusterControl", "Transport", "NodeRuntime",
         ]),
     module(
-        "BrokerNode", .unchecked,
+        "Shard", .unchecked,
         [
-            "Primitives", "Cryptography", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol",
-            "StorageEngine", "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl",
-            "Replication", "Groups", "Transactions", "SchemaRegistry", "Transport", "TokenCheck", "Telemetry",
-            "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule", "OrderedCollections",
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
+            "Groups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
+            "DequeModule", "HeapModule",
+        ]),
+    module(
+        "KafkaFrontEnd", .unchecked,
+        [
+            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "ClusterSecurity",
+            "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "Transactions", "Transport", "HTTPCalls",
+            "TokenCheck", "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "DequeModule", "OrderedCollections",
+        ]),
+    module(
+        "AdminFrontEnd", .off,
+        [
+            "Primitives", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
+            "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "Transactions",
+            "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd",
+            "OrderedCollections",
+        ]),
+    module(
+        "BrokerNode", .off,
+        [
+            "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
+            "Settings", "Metadata", "ClusterControl", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
+            "Shard", "KafkaFrontEnd", "AdminFrontEnd",
         ]),
 
     // The schema registry's REST API.
     module(
         "RegistryServer", .off,
         [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity", "SchemaRegistry",
-            "Transport", "AdminClient", "MyelinClient",
+            "Primitives", "Text", "WireProtocol", "AdminProtocol", "ClusterSecurity", "SchemaRegistry", "Transport",
+            "HTTPRouting", "AdminClient", "MyelinClient", "TopicLog",
         ]),
 
     // The portal.
     module(
         "Tables", .off,
-        [
-            "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "AdminClient",
-            "MyelinClient", "GRDB",
-        ]),
+        ["Primitives", "Text", "Cryptography", "RecordBatch", "AdminClient", "MyelinClient", "TopicLog", "GRDB"]),
     module(
-        "UsageStore", .off,
+        "UsageStore", .on,
         [
-            "Primitives", "WireProtocol", "AdminProtocol", "Metering", "Usage", "AdminClient", "MyelinClient", "Tables",
+            "Primitives", "AdminProtocol", "Metering", "Usage", "AdminClient", "MyelinClient", "TopicLog", "Tables",
             "GRDB",
         ]),
+    module("PortalAPI", .off, ["Primitives", "Text", "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry"]),
     module(
-        "Portal", .off,
+        "PortalService", .off,
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
-            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Settings", "SchemaRegistry", "Transport",
-            "HTTPRouting", "TokenCheck", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore",
-            "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore", "OrderedCollections",
+            "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry", "Transport", "HTTPCalls", "TokenCheck",
+            "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI",
+            "Logging", "OrderedCollections",
+        ]),
+    module(
+        "PortalWeb", .off,
+        [
+            "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger",
+            "SchemaRegistry", "Transport", "HTTPRouting", "MyelinClient", "Tables", "UsageStore", "PortalAPI",
+            "PortalService", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore", "OrderedCollections",
         ],
-        embed: ["Pages/Assets", "Pages/Snippets", "Pages/Templates"]),
+        embed: [
+            "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Applications/Snippets",
+            "Subjects/Applications/Templates", "Subjects/Home/Templates", "Subjects/Requests/Templates",
+            "Subjects/Retirement/Templates", "Subjects/Schemas/Templates", "Subjects/Tenants/Templates",
+            "Subjects/Topics/Templates", "Views/Templates",
+        ]),
+    module("Portal", .off, ["Primitives", "Settings", "Transport", "Tables", "PortalService", "PortalWeb", "Logging"]),
 ]
 
 let apps: [Target] = [
     library(
+        "BrokerProcess", in: "Apps", .off,
+        [
+            "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry", "NodeRuntime", "AdminPort",
+            "Shard", "AdminFrontEnd", "BrokerNode", "RegistryServer", "Composition", "Logging",
+        ]),
+    library(
         "CommandLineTool", in: "Apps", .off,
         [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
-            "Settings", "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "RegistryClient",
-            "ArgumentParser", "Crypto", "SwiftASN1", "X509", "Yams",
+            "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "SchemaRegistry", "Transport", "HTTPCalls",
+            "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "ToolRecords", "ArgumentParser", "Yams",
         ]),
     library(
         "Composition", in: "Apps", .off,
         [
-            "CShims", "Primitives", "WireProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry",
-            "NodeRuntime", "ControllerNode", "BrokerNode", "RegistryServer", "ArgumentParser", "Logging", "Yams",
+            "CShims", "Primitives", "Settings", "Transport", "Telemetry", "NodeRuntime", "ArgumentParser", "Logging",
+            "Yams",
         ]),
     library(
         "PortalProcess", in: "Apps", .off,
         [
-            "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "ControllerNode", "Portal", "Composition",
-            "Logging",
+            "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Settings", "Transport", "Telemetry",
+            "AdminClient", "NodeRuntime", "AdminPort", "Portal", "Composition", "Logging",
         ]),
-    program("myelin-broker", at: "Apps/broker", .off, ["Settings", "Composition", "ArgumentParser"]),
+    library(
+        "ToolRecords", in: "Apps", .on,
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "MyelinClient", "Yams"]),
+    program("myelin-broker", at: "Apps/broker", .off, ["Settings", "BrokerProcess", "Composition", "ArgumentParser"]),
     program(
         "myelin-controller", at: "Apps/controller", .off,
         [
             "Primitives", "ClusterSecurity", "Settings", "Metadata", "Transport", "Telemetry", "NodeRuntime",
-            "ControllerNode", "Composition", "ArgumentParser", "Logging",
+            "AdminPort", "ControllerNode", "Composition", "ArgumentParser", "Logging",
         ]),
     program("myelin-portal", at: "Apps/portal", .off, ["Composition", "PortalProcess", "ArgumentParser"]),
     program(
         "myelin-standalone", at: "Apps/standalone", .off,
-        ["Settings", "Transport", "Portal", "Composition", "PortalProcess", "ArgumentParser", "Logging"]),
+        [
+            "Settings", "Transport", "Portal", "BrokerProcess", "Composition", "PortalProcess", "ArgumentParser",
+            "Logging",
+        ]),
     program("myelin", at: "Apps/myelin", .off, ["CommandLineTool"]),
 
     // Examples that run.
@@ -237,12 +298,15 @@ let testSupport: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Consensus", "Settings",
             "Metadata", "ClusterControl", "Replication", "Groups", "Transactions", "Transport", "NodeRuntime",
-            "ControllerNode", "BrokerNode", "Simulation",
+            "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd", "Simulation",
         ]),
     library("Simulation", in: "Tests", .on, ["Primitives", "StorageEngine"]),
     library(
         "TestNode", in: "Tests", .off,
-        ["Primitives", "Settings", "Transport", "AdminClient", "NodeRuntime", "ControllerNode", "BrokerNode"]),
+        [
+            "Primitives", "Settings", "Transport", "AdminClient", "NodeRuntime", "ControllerNode", "AdminFrontEnd",
+            "BrokerNode",
+        ]),
     program(
         "simulator", at: "Tests/simulator", .off,
         ["SimulatedCluster", "ArgumentParser"],
@@ -251,7 +315,8 @@ let testSupport: [Target] = [
 
 let unitTests: [Target] = [
     tests("Primitives", ["Primitives", "CThreadSanitizer"]),
-    tests("Text", ["Text"]),
+    tests("Text", ["Primitives", "Text"]),
+    tests("Cryptography", ["Text", "Cryptography"]),
     tests("RecordBatch", ["Primitives", "RecordBatch"]),
     tests("KafkaProtocol", ["Primitives", "KafkaProtocol"]),
     tests("WireProtocol", ["Primitives", "WireProtocol", "AdminProtocol"]),
@@ -272,7 +337,9 @@ let unitTests: [Target] = [
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
     tests("Transport", ["CShims", "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
-    tests("TokenCheck", ["Primitives", "ClusterSecurity", "TokenCheck", "JWTKit"]),
+    tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
+    tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPCalls"]),
+    tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),
     tests(
@@ -281,6 +348,8 @@ let unitTests: [Target] = [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "AdminClient",
             "MyelinClient", "TestNode",
         ]),
+    tests("TopicLog", ["Primitives", "AdminClient", "MyelinClient", "TopicLog", "TestNode"]),
+    tests("AdminPort", ["Text", "ClusterSecurity", "Settings", "Transport", "NodeRuntime", "AdminPort"]),
     tests(
         "ControllerNode",
         [
@@ -292,7 +361,8 @@ let unitTests: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport", "Telemetry",
-            "AdminClient", "NodeRuntime", "ControllerNode", "BrokerNode", "Simulation", "TestNode",
+            "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
+            "BrokerNode", "Simulation", "TestNode",
         ]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore"]),
@@ -300,19 +370,35 @@ let unitTests: [Target] = [
         "Portal",
         [
             "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
-            "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "Tables", "Portal", "TestNode", "Logging",
-        ]),
+            "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "Tables", "PortalService", "PortalWeb",
+            "Portal", "TestNode", "Logging",
+        ],
+        exclude: ["Snapshots"]),
     tests(
         "CLI",
         [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "SchemaRegistry", "Transport",
-            "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool", "TestNode", "myelin",
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Usage", "SchemaRegistry",
+            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool", "TestNode",
+            "ToolRecords", "myelin",
         ]),
     tests("Simulation", ["Primitives", "SimulatedCluster"]),
 ]
 
+let fuzzers: [Target] = [
+    .target(name: "CAllocationCount", path: "Tests/Fuzz/CAllocationCount"),
+    library("Harness", in: "Tests/Fuzz", .off, ["CAllocationCount", "Primitives"]),
+    fuzzer("ClientMetricsFuzz", ["Primitives", "Settings", "Telemetry", "Harness"]),
+    fuzzer("LogFuzz", ["Primitives", "RecordBatch", "StorageEngine", "Harness", "Simulation"]),
+    fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol"]),
+    fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch"]),
+    fuzzer("RequestFuzz", ["Primitives", "KafkaProtocol", "Harness"]),
+    fuzzer("SchemaFuzz", ["Primitives", "Text", "SchemaRegistry", "Harness"]),
+]
+
+// The fuzzers need lld, so only `make test` and `Tests/Fuzz/run` ask for them.
+let buildsFuzzers = Context.environment["BUILD_FUZZERS"] != nil
 // SwiftPM links all tests into one program. `make unit` sets this variable, so that it builds only the tests it runs.
-let chosenTests = Context.environment["MYELIN_UNIT"]?.split(separator: " ").map { "\($0)Tests" }
+let chosenTests = Context.environment["UNIT_TESTS"]?.split(separator: " ").map { "\($0)Tests" }
 
 let package = Package(
     name: "myelin",
@@ -321,17 +407,14 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-        .package(url: "https://github.com/vapor/jwt-kit", from: "5.7.1"),
         .package(url: "https://github.com/apple/swift-http-types", from: "1.8.0"),
         .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
         .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
         .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
     ],
     targets: modules + apps + testSupport + unitTests.filter { chosenTests?.contains($0.name) ?? true }
+        + (buildsFuzzers ? fuzzers : [])
 )

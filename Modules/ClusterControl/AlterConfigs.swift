@@ -4,7 +4,6 @@ public import Governance
 internal import Metadata
 public import Primitives
 public import Settings
-internal import Tenancy
 
 /// A resource as a request names it.
 public struct ConfigTarget: Hashable, Sendable, Codable {

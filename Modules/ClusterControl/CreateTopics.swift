@@ -4,7 +4,6 @@ public import Governance
 public import Metadata
 public import Primitives
 public import Settings
-internal import Tenancy
 
 /// A topic to create.
 public struct NewTopic: Hashable, Sendable, Codable {

@@ -31,7 +31,8 @@ public enum HashFunction: Sendable {
     public func derivedKey(from password: String, salt: [UInt8], iterations: Int32) -> [UInt8] {
         var key = [UInt8](repeating: 0, count: byteCount)
         let status = unsafe PKCS5_PBKDF2_HMAC(
-            password, Int32(password.utf8.count), salt, Int32(salt.count), iterations, algorithm, Int32(key.count), &key)
+            password, Int32(password.utf8.count), salt, Int32(salt.count), iterations, algorithm, Int32(key.count), &key
+        )
         precondition(status == 1, "OpenSSL does not compute PBKDF2 with \(iterations) iterations of \(self)")
         return key
     }

@@ -35,9 +35,6 @@ public struct GroupCoordinator: Sendable {
 
     public var counts: GroupCounts { context.counts }
 
-    /// Groups held, those that only store offsets included.
-    public var groupCount: Int { groups.count }
-
     /// Handles one event.
     ///
     /// - Parameters:

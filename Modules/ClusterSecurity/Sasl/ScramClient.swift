@@ -47,7 +47,10 @@ public struct ScramClient: Sendable {
 
     /// Checks that the server has the credential, too.
     public func verify(_ last: [UInt8]) throws(Fault) {
-        guard let value = ScramMessage(String(decoding: last, as: UTF8.self)[...])?[0, "v"].flatMap(Base64.decodeCanonical) else {
+        guard
+            let value = ScramMessage(String(decoding: last, as: UTF8.self)[...])?[0, "v"].flatMap(
+                Base64.decodeCanonical)
+        else {
             throw .malformed
         }
         guard !serverSignature.isEmpty, constantTimeEqual(value, serverSignature) else { throw .serverNotProved }

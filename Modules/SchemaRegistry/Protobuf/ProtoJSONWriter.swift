@@ -76,8 +76,7 @@ struct ProtoJSONWriter {
         }
     }
 
-    private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(ParseError) -> JSONValue
-    {
+    private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(ParseError) -> JSONValue {
         switch (value, field.type) {
         case (.record(let record), .message(let index)): try json(record, as: index)
         case (.number(let bits), .enumeration(let index)): json(Int32(truncatingIfNeeded: bits), of: types.enums[index])

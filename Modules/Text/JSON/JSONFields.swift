@@ -64,8 +64,7 @@ package struct JSONFields {
     }
 
     /// One of the cases of an enumeration, in any letter case.
-    package func choice<Choice: CaseIterable & RawRepresentable<String>>(_ name: String) throws(ParseError) -> Choice?
-    {
+    package func choice<Choice: CaseIterable & RawRepresentable<String>>(_ name: String) throws(ParseError) -> Choice? {
         try value(name) { value throws(ParseError) in
             guard let choice = Choice(rawValue: try Self.text(value).uppercased()) else {
                 let choices = Choice.allCases.map(\.rawValue).joined(separator: ", ")

@@ -253,7 +253,8 @@ final class RPCClientLink: RPCLinkOwner, Equatable, @unchecked Sendable {
     private func logIn(_ login: RPCLogin) {
         let deadline = link.loop.now.advanced(byMilliseconds: link.connection.limits.handshakeMilliseconds)
         let call = RPCClientCall(
-            loop: link.loop, method: Authentication.method.descriptor, request: Payload(login.request), deadline: deadline
+            loop: link.loop, method: Authentication.method.descriptor, request: Payload(login.request),
+            deadline: deadline
         ) { [weak self] event in
             guard let self, case .ended(let result) = event else { return }
             var login = login

@@ -43,7 +43,9 @@ struct RPCSecurityTests {
                 call.loggedIn(as: principal, by: mechanism, forMilliseconds: nil)
                 call.respond(
                     Payload(
-                        Authentication.AuthenticateResponse.with { ($0.message, $0.isComplete) = (SharedBytes(message), true) }))
+                        Authentication.AuthenticateResponse.with {
+                            ($0.message, $0.isComplete) = (SharedBytes(message), true)
+                        }))
             case .token, .refused: call.fail(RPCError(.unauthorized, "the login failed"))
             }
         }
