@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
+internal import HTTPRouting
 public import Logging
 internal import PortalService
 internal import PortalWeb

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import HTTPRouting
+package import HTTPRouting
 internal import Hummingbird
 internal import Logging
 package import PortalService
