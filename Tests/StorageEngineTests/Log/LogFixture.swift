@@ -8,8 +8,8 @@ import StorageEngine
 /// A log on a simulated disk, with the few lines that every test needs.
 struct LogFixture {
     let disk: SimulatedDisk
-    /// Its invariants are checked after every operation that may have changed it.
-    var log: PartitionLog { didSet { log.checkInvariants() } }
+    /// Its invariants are checked after every change, and thoroughly when it is reopened or read whole.
+    var log: PartitionLog { didSet { log.checkInvariants(thoroughly: false) } }
     var now = Timestamp(1_700_000_000_000)
     private var ticketCount: UInt64 = 0
 
@@ -78,6 +78,7 @@ struct LogFixture {
     mutating func reopen() throws {
         log = try PartitionLog(
             opening: Self.folder, of: Self.partition, configuration: log.configuration, at: now, on: disk)
+        log.checkInvariants()
     }
 
     /// Finds a slice as a node does: what is cold is read, and then the question is asked again.
@@ -95,6 +96,7 @@ struct LogFixture {
 
     /// All batches that can be read from `start` on, in order.
     mutating func batches(from start: Offset? = nil, byteCountMax: Int = 700) throws -> [Batch] {
+        log.checkInvariants()
         var next = start ?? log.logStartOffset
         var found: [Batch] = []
         while let slice = try locate(from: next, byteCountMax: byteCountMax, below: log.writtenOffset) {
