@@ -231,7 +231,9 @@ let modules: [Target] = [
             "Subjects/Retirement/Templates", "Subjects/Schemas/Templates", "Subjects/Tenants/Templates",
             "Subjects/Topics/Templates", "Views/Templates",
         ]),
-    module("Portal", .off, ["Primitives", "Settings", "Transport", "Tables", "PortalService", "PortalWeb", "Logging"]),
+    module(
+        "Portal", .off,
+        ["Primitives", "Settings", "Transport", "HTTPRouting", "Tables", "PortalService", "PortalWeb", "Logging"]),
 ]
 
 let apps: [Target] = [
@@ -338,7 +340,7 @@ let unitTests: [Target] = [
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
     tests("Transport", ["CShims", "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
-    tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPCalls"]),
+    tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),

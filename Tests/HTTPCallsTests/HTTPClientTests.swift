@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import HTTPCalls
+import HTTPRouting
 import Testing
 import Transport
 

@@ -3,6 +3,7 @@
 import Certificates
 import Foundation
 import HTTPCalls
+import HTTPRouting
 import Primitives
 import Testing
 import Transport
