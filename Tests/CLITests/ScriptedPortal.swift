@@ -92,7 +92,7 @@ final class ScriptedPortal: Sendable {
     private func answer(_ request: HTTPRequest) -> HTTPResponse {
         let path = String(request.path.dropFirst("/api/v1/".count))
         guard request.headers["authorization"] == "Bearer myelin_a_b" else {
-            return problem(401, "this needs a token that holds")
+            return problem(401, "this needs a valid token")
         }
         let what = request.method == "GET" ? path : "\(request.method) \(path)"
         if request.method != "GET", !path.hasSuffix("/check") {
