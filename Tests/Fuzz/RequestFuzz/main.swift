@@ -112,6 +112,13 @@ func check(_ api: APIKey, _ side: Side, _ reader: ByteReader, _ version: Int16, 
         case .alterClientQuotas: AlterClientQuotasRequest.self
         case .describeTransactions: DescribeTransactionsRequest.self
         case .listTransactions: ListTransactionsRequest.self
+        case .saslHandshake: SaslHandshakeRequest.self
+        case .describeAcls: DescribeAclsRequest.self
+        case .createAcls: CreateAclsRequest.self
+        case .deleteAcls: DeleteAclsRequest.self
+        case .saslAuthenticate: SaslAuthenticateRequest.self
+        case .describeUserScramCredentials: DescribeUserScramCredentialsRequest.self
+        case .alterUserScramCredentials: AlterUserScramCredentialsRequest.self
         }
     check(request, side, reader, version, of: frame)
 }
