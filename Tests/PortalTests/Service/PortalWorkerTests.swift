@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import Cryptography
 import Foundation
+import HTTPRouting
 import Logging
 import MyelinClient
 import Portal
