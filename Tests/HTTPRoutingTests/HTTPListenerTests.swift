@@ -21,16 +21,17 @@ struct HTTPListenerTests {
 
     /// Sends `text`, and returns what arrives until the listener ends the connection.
     func exchange(_ text: String, with listener: HTTPListener) async throws -> String {
-        let connection = try await ClientBootstrap(group: .singletonMultiThreadedEventLoopGroup)
-            .connect(host: "127.0.0.1", port: listener.address.port) { channel in
+        let loop = MultiThreadedEventLoopGroup.singleton.next()
+        let answer = loop.makePromise(of: String.self)
+        ClientBootstrap(group: loop)
+            .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)
+                    try channel.pipeline.syncOperations.addHandler(Exchange(text, answer: answer))
                 }
             }
-        return try await connection.executeThenClose { inbound, outbound in
-            try await outbound.write(ByteBuffer(string: text))
-            return try await inbound.reduce("") { $0 + String(buffer: $1) }
-        }
+            .connect(host: "127.0.0.1", port: listener.address.port)
+            .cascadeFailure(to: answer)
+        return try await answer.futureResult.get()
     }
 
     @Test("a request gets the handler's response, and the connection ends when it asks for that")
@@ -112,4 +113,24 @@ struct HTTPListenerTests {
             }
         }
     }
+}
+
+/// Sends on the event loop as soon as it is connected. A task could be late for the listener's deadline.
+private final class Exchange: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+    typealias OutboundOut = ByteBuffer
+
+    private let request: String
+    private let answer: EventLoopPromise<String>
+    private var received = ""
+
+    init(_ request: String, answer: EventLoopPromise<String>) { (self.request, self.answer) = (request, answer) }
+
+    func channelActive(context: ChannelHandlerContext) {
+        context.writeAndFlush(wrapOutboundOut(ByteBuffer(string: request)), promise: nil)
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) { received += String(buffer: unwrapInboundIn(data)) }
+
+    func channelInactive(context: ChannelHandlerContext) { answer.succeed(received) }
 }
