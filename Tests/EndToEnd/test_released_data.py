@@ -27,6 +27,8 @@ RELEASED = Path(__file__).parent / "released"
 RELEASES = sorted(path.parent for path in RELEASED.glob("*/cluster.tar.zst"))
 # The release whose data a portal and a registry wrote, and a time shortly afterwards.
 WITH_PORTAL, WRITTEN_AT = RELEASED / "84dffe06", datetime(2026, 12, 26, 12, tzinfo=UTC)
+# Soon after the last record of the stored audit log, which the node keeps for a year.
+AUDITED_AT = datetime(2026, 12, 26, 15, tzinfo=UTC)
 
 
 def text(value: bytes | None) -> str | None:
@@ -246,3 +248,26 @@ def test_the_accounts_keys_bills_and_schemas_of_a_release_are_whole(own_node, tm
         assert without_additions(visitor.answer(question), stored) == stored, question
     assert visitor.sign_in("viewer", "another password") == 401
     assert visitor.get("/me", visitor.accounts["shop"]["token"][:-1] + "0").status_code == 401
+
+
+def test_the_audit_chain_of_a_release_verifies_and_is_continued(own_node, tmp_path):
+    unpack(WITH_PORTAL / "audit.tar.zst", tmp_path)
+    stored = (tmp_path / "audit.jsonl").read_text().splitlines()
+    last_hash = json.loads(stored[-1])["hash"]
+    clock = clock_at(AUDITED_AT, tmp_path)
+    node = own_node(data=tmp_path / "data", settings={"myelin.audit.enable": "true"}, environment=clock)
+
+    def verify(*arguments: object) -> dict:
+        return json.loads(node.myelin("audit", "verify", *map(str, arguments), "--output", "json", check=False).stdout)
+
+    copy = verify("--file", tmp_path / "audit.jsonl")
+    assert copy["isWhole"] and [one["lastHash"] for one in copy["writers"]] == [last_hash]
+    (tmp_path / "forged.jsonl").write_text("\n".join(stored).replace("orders", "others", 1) + "\n")
+    assert not verify("--file", tmp_path / "forged.jsonl")["isWhole"]
+
+    node.myelin("topic", "create", "of-today")
+    report = verify("--known", last_hash)
+    assert report["isWhole"] and report["hasBeginning"] and len(report["writers"]) == 2
+    lines = node.myelin("audit", "search", "--output", "json").stdout.splitlines()
+    assert list(map(json.loads, lines[:len(stored)])) == list(map(json.loads, stored))
+    assert "continues" in lines[len(stored)] and "of-today" in lines[-1]
