@@ -372,8 +372,8 @@ let unitTests: [Target] = [
         "Portal",
         [
             "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
-            "SchemaRegistry", "Transport", "AdminClient", "MyelinClient", "Tables", "PortalService", "PortalWeb",
-            "Portal", "TestNode", "Logging",
+            "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "Tables", "PortalService",
+            "PortalWeb", "Portal", "TestNode", "Logging",
         ],
         exclude: ["Snapshots"]),
     tests(
