@@ -59,9 +59,11 @@ public struct RaiseInternalReplication: ControllerCommand {
                 else {
                     continue
                 }
-                let target = draft.image.extended(partition.replicas, to: wanted)
+                let replicas = draft.image.extended(partition.replicas, to: wanted)
+                guard replicas.count > partition.replicas.count else { continue }
                 let id = PartitionID(topic: known.id, index: PartitionIndex(Int32(position)))
-                if target.count > partition.replicas.count { draft.change(id) { $0.reassign(to: target) } }
+                let target = draft.image.leastLeadingFirst(replicas, of: id)
+                draft.change(id) { $0.reassign(to: target) }
             }
         }
         return Decision(draft.records.count, draft)
@@ -94,6 +96,18 @@ extension MetadataImage {
     /// cluster.
     package func isGrowing(_ topic: InternalTopic) -> Bool {
         topic.writer == .service && configValue("min.insync.replicas", of: .topic(topic.name)) == "1"
+    }
+
+    /// `replicas`, led by the one that is the preferred leader of the fewest other partitions of the topic.
+    ///
+    /// Otherwise the brokers that a cluster began with would coordinate all groups and transactions for good.
+    fileprivate func leastLeadingFirst(_ replicas: [NodeID], of id: PartitionID) -> [NodeID] {
+        var leaders = topic(id.topic)?.partitions.map(\.replicas.first) ?? []
+        leaders.remove(at: Int(id.index.rawValue))
+        let counts = replicas.map { replica in leaders.count { $0 == replica } }
+        var replicas = replicas
+        replicas.swapAt(0, counts.indices.min { counts[$0] < counts[$1] } ?? 0)
+        return replicas
     }
 
     /// Appends brokers to `replicas` up to `count`, preferring unused racks and then the brokers with fewest replicas.

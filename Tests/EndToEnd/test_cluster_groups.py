@@ -90,11 +90,14 @@ def test_offsets_survive_all_nodes(cluster, topic):
     again.close()
 
 
-def test_groups_are_spread_over_the_brokers(cluster):
+def test_groups_are_spread_over_the_brokers_also_one_that_was_down_at_first(own_cluster):
+    cluster = own_cluster(controllers=1, settings={"myelin.balance.interval.ms": 1000})
+    cluster.stop("broker", 3)
     cluster.coordinator("group")
+    cluster.begin("broker", 3)
+    cluster.until_in_sync("__consumer_offsets")
 
     def are_spread():
-        # A broker that an earlier test has restarted can lead only once it is in sync again.
         cluster.myelin("partition", "elect-leader", "--all", check=False)
         return {cluster.coordinator(f"group-{number}") for number in range(40)} == {1, 2, 3}
 

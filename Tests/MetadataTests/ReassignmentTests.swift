@@ -262,4 +262,14 @@ struct InternalReplicationTests {
         }
         #expect(deciding.image.reassigningPartitions() == [])
     }
+
+    @Test("a broker that comes after the offsets topic gets its share of the coordinators")
+    func coordinatorsSpread() throws {
+        var deciding = try Deciding(brokers: [(1, nil), (2, nil)])
+        let id = try deciding.run(EnsureInternalTopic(.consumerOffsets)).get()
+        try deciding.join(3)
+        #expect(try deciding.run(RaiseInternalReplication()) == 50)
+        let leaders = try #require(deciding.image.topic(id)).partitions.map { $0.replicas[0].rawValue }
+        #expect([1, 2, 3].map { broker in leaders.count { $0 == broker } }.sorted() == [16, 17, 17])
+    }
 }
