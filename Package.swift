@@ -100,6 +100,7 @@ let modules: [Target] = [
     // Formats.
     module("RecordBatch", .on, ["CCompression", "Primitives"]),
     module("KafkaProtocol", .on, ["Primitives"], exclude: ["Tables"]),
+    module("KafkaAdminProtocol", .off, ["Primitives", "KafkaProtocol"]),
     module("WireProtocol", .on, ["Primitives"]),
     module("AdminProtocol", .off, ["Primitives", "WireProtocol"]),
 
@@ -178,10 +179,10 @@ let modules: [Target] = [
     module(
         "AdminFrontEnd", .off,
         [
-            "Primitives", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
-            "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "Transactions",
-            "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd",
-            "OrderedCollections",
+            "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
+            "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
+            "Groups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
+            "Shard", "KafkaFrontEnd", "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,
@@ -298,9 +299,9 @@ let testSupport: [Target] = [
     library(
         "SimulatedCluster", in: "Tests", .on,
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "Consensus", "Settings",
-            "Metadata", "ClusterControl", "Replication", "Groups", "Transactions", "Transport", "NodeRuntime",
-            "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd", "Simulation",
+            "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "StorageEngine",
+            "Consensus", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "Transactions", "Transport",
+            "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd", "Simulation",
         ]),
     library("Simulation", in: "Tests", .on, ["Primitives", "StorageEngine"]),
     library(
@@ -320,7 +321,7 @@ let unitTests: [Target] = [
     tests("Text", ["Primitives", "Text"]),
     tests("Cryptography", ["Text", "Cryptography"]),
     tests("RecordBatch", ["Primitives", "RecordBatch"]),
-    tests("KafkaProtocol", ["Primitives", "KafkaProtocol"]),
+    tests("KafkaProtocol", ["Primitives", "KafkaProtocol", "KafkaAdminProtocol"]),
     tests("WireProtocol", ["Primitives", "WireProtocol", "AdminProtocol"]),
     tests("StorageEngine", ["Primitives", "RecordBatch", "StorageEngine", "Simulation"]),
     tests("ClusterSecurity", ["Primitives", "ClusterSecurity"]),
@@ -361,10 +362,10 @@ let unitTests: [Target] = [
     tests(
         "BrokerNode",
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
-            "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport", "Telemetry",
-            "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
-            "BrokerNode", "Simulation", "TestNode",
+            "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
+            "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport",
+            "Telemetry", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard", "KafkaFrontEnd",
+            "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
         ]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore"]),
@@ -391,9 +392,9 @@ let fuzzers: [Target] = [
     library("Harness", in: "Tests/Fuzz", .off, ["CAllocationCount", "Primitives"]),
     fuzzer("ClientMetricsFuzz", ["Primitives", "Settings", "Telemetry", "Harness"]),
     fuzzer("LogFuzz", ["Primitives", "RecordBatch", "StorageEngine", "Harness", "Simulation"]),
-    fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol"]),
-    fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch"]),
-    fuzzer("RequestFuzz", ["Primitives", "KafkaProtocol", "Harness"]),
+    fuzzer("RPCFuzz", ["Primitives", "WireProtocol", "AdminProtocol", "Harness"]),
+    fuzzer("RecordBatchFuzz", ["Primitives", "RecordBatch", "Harness"]),
+    fuzzer("RequestFuzz", ["Primitives", "KafkaProtocol", "KafkaAdminProtocol", "Harness"]),
     fuzzer("SchemaFuzz", ["Primitives", "Text", "SchemaRegistry", "Harness"]),
 ]
 

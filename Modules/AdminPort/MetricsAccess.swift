@@ -14,7 +14,7 @@ enum MetricsRefusal: Error {
     case unchecked(LoginFault)
 }
 
-/// Decides who reads a node's metrics.
+/// Decides which callers may read a node's metrics.
 ///
 /// With `myelin.admin.tls`, a caller needs Describe on the cluster. Without it every caller reads them, because a
 /// password would travel unencrypted.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Primitives
+package import Primitives
 
 /// The longest string of the protocol, in bytes. Old versions encode the length as an Int16. Flexible versions have the
 /// same limit, so that a string received in one version can be returned in any other.
@@ -8,7 +8,7 @@ let stringByteCountMax = Int(Int16.max)
 
 extension ByteReader {
     /// Refuses a version that no code was generated for.
-    func checkVersion(_ version: Int16, in valid: ClosedRange<Int16>) throws(DecodeError) {
+    package func checkVersion(_ version: Int16, in valid: ClosedRange<Int16>) throws(DecodeError) {
         guard valid.contains(version) else { throw DecodeError(.invalidValue(Int64(version)), at: position) }
     }
 
@@ -23,7 +23,7 @@ extension ByteReader {
         guard nullable else { throw DecodeError(.unexpectedNull, at: start) }
     }
 
-    mutating func readNullableString(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> String? {
+    package mutating func readNullableString(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> String? {
         let start = position
         let length = flexible ? Int(try readUnsignedVarint32()) - 1 : Int(try readInt16())
         if length == -1 {
@@ -36,7 +36,7 @@ extension ByteReader {
         return try readString(count: length)
     }
 
-    mutating func readString(flexible: Bool) throws(DecodeError) -> String {
+    package mutating func readString(flexible: Bool) throws(DecodeError) -> String {
         let start = position
         guard let text = try readNullableString(flexible: flexible) else {
             throw DecodeError(.unexpectedNull, at: start)
@@ -44,7 +44,7 @@ extension ByteReader {
         return text
     }
 
-    mutating func readNullableBytes(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> SharedBytes? {
+    package mutating func readNullableBytes(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> SharedBytes? {
         let start = position
         let length = try readLength(flexible: flexible)
         if length == -1 {
@@ -54,7 +54,7 @@ extension ByteReader {
         return try readBytes(count: length)
     }
 
-    mutating func readBytes(flexible: Bool) throws(DecodeError) -> SharedBytes {
+    package mutating func readBytes(flexible: Bool) throws(DecodeError) -> SharedBytes {
         let start = position
         guard let bytes = try readNullableBytes(flexible: flexible) else {
             throw DecodeError(.unexpectedNull, at: start)
@@ -62,16 +62,16 @@ extension ByteReader {
         return bytes
     }
 
-    mutating func readRecordsField(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> RecordsField {
+    package mutating func readRecordsField(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> RecordsField {
         guard let bytes = try readNullableBytes(flexible: flexible, nullable: nullable) else { return .null }
         return .inline(bytes)
     }
 
-    mutating func readTopicID() throws(DecodeError) -> TopicID {
+    package mutating func readTopicID() throws(DecodeError) -> TopicID {
         TopicID(high: try readInteger(), low: try readInteger())
     }
 
-    mutating func readUUID() throws(DecodeError) -> ProtocolUUID {
+    package mutating func readUUID() throws(DecodeError) -> ProtocolUUID {
         ProtocolUUID(high: try readInteger(), low: try readInteger())
     }
 
@@ -95,7 +95,7 @@ extension ByteReader {
     }
 
     /// An array of structs; nil for null.
-    mutating func readNullableArray<Element: DecodableStructure>(
+    package mutating func readNullableArray<Element: DecodableStructure>(
         of type: Element.Type = Element.self, flexible: Bool, nullable: Bool = true, elementByteCountMin: Int,
         version: Int16
     ) throws(DecodeError) -> [Element]? {
@@ -107,7 +107,7 @@ extension ByteReader {
         return elements
     }
 
-    mutating func readArray<Element: DecodableStructure>(
+    package mutating func readArray<Element: DecodableStructure>(
         of type: Element.Type = Element.self, flexible: Bool, elementByteCountMin: Int, version: Int16
     ) throws(DecodeError) -> [Element] {
         let elements = try readNullableArray(
@@ -116,7 +116,7 @@ extension ByteReader {
     }
 
     /// A struct after a byte that says whether it is there; nil when it is not.
-    mutating func readNullableStructure<Structure: DecodableStructure>(
+    package mutating func readNullableStructure<Structure: DecodableStructure>(
         of type: Structure.Type = Structure.self, version: Int16
     ) throws(DecodeError) -> Structure? {
         let start = position
@@ -127,7 +127,7 @@ extension ByteReader {
         }
     }
 
-    mutating func readNullableIntegers<Integer: FixedWidthInteger>(
+    package mutating func readNullableIntegers<Integer: FixedWidthInteger>(
         of type: Integer.Type = Integer.self, flexible: Bool, nullable: Bool = true
     ) throws(DecodeError) -> [Integer]? {
         let claimed = try readCount(
@@ -139,13 +139,13 @@ extension ByteReader {
         return elements
     }
 
-    mutating func readIntegers<Integer: FixedWidthInteger>(
+    package mutating func readIntegers<Integer: FixedWidthInteger>(
         of type: Integer.Type = Integer.self, flexible: Bool
     ) throws(DecodeError) -> [Integer] {
         try readNullableIntegers(of: type, flexible: flexible, nullable: false) ?? []
     }
 
-    mutating func readNullableStrings(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> [String]? {
+    package mutating func readNullableStrings(flexible: Bool, nullable: Bool = true) throws(DecodeError) -> [String]? {
         let claimed = try readCount(
             flexible: flexible, nullable: nullable, elementByteCountMin: flexible ? 1 : 2)
         guard let count = claimed else { return nil }
@@ -155,17 +155,17 @@ extension ByteReader {
         return elements
     }
 
-    mutating func readStrings(flexible: Bool) throws(DecodeError) -> [String] {
+    package mutating func readStrings(flexible: Bool) throws(DecodeError) -> [String] {
         try readNullableStrings(flexible: flexible, nullable: false) ?? []
     }
 
     /// How many tagged fields follow.
-    mutating func readTaggedFieldCount() throws(DecodeError) -> Int {
+    package mutating func readTaggedFieldCount() throws(DecodeError) -> Int {
         try checkCount(Int(try readUnsignedVarint32()), elementByteCountMin: 2)
     }
 
     /// The tag of the next tagged field and the end position of its value, which is checked against the input.
-    mutating func readTag() throws(DecodeError) -> (tag: UInt32, end: Int) {
+    package mutating func readTag() throws(DecodeError) -> (tag: UInt32, end: Int) {
         let tag = try readUnsignedVarint32()
         let size = Int(try readUnsignedVarint32())
         guard size <= remaining else {
@@ -175,12 +175,12 @@ extension ByteReader {
     }
 
     /// Refuses a tagged field whose value was shorter or longer than it said.
-    func checkTagEnd(_ end: Int) throws(DecodeError) {
+    package func checkTagEnd(_ end: Int) throws(DecodeError) {
         guard position == end else { throw DecodeError(.invalidValue(Int64(end)), at: position) }
     }
 
     /// Skips the tagged fields of a struct that defines none.
-    mutating func skipTaggedFields() throws(DecodeError) {
+    package mutating func skipTaggedFields() throws(DecodeError) {
         for _ in 0..<(try readTaggedFieldCount()) {
             let field = try readTag()
             try skip(field.end - position)

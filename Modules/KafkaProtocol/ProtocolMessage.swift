@@ -56,16 +56,16 @@ public protocol ThrottledResponse: ProtocolResponse {
 }
 
 /// A struct nested in a message that can be decoded.
-protocol DecodableStructure: Equatable, Sendable {
+package protocol DecodableStructure: Equatable, Sendable {
     init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError)
 }
 
 /// A struct nested in a message that can be encoded directly, because it holds no external records.
-protocol EncodableStructure {
+package protocol EncodableStructure {
     func encode(into writer: inout ByteWriter, version: Int16)
 }
 
-typealias WireStructure = DecodableStructure & EncodableStructure
+package typealias WireStructure = DecodableStructure & EncodableStructure
 
 /// 128 bits that name something other than a topic, such as a log directory (KIP-858).
 public struct ProtocolUUID: Hashable, Sendable {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import FoundationEssentials
 package import Primitives
+internal import Text
 internal import Usage
 
 /// A point in time in ISO 8601: `2027-12-31`, `2027-12-31T18:00` or `2027-12-31T18:00:00+01:00`. A date alone means the
@@ -13,20 +13,12 @@ package struct Moment: Codable, Hashable, Sendable {
 
     /// nil if the text is not a valid date.
     package init?(_ text: String) {
-        let parts = text.split(maxSplits: 1) { "Tt ".contains($0) }
+        let day = text.prefix { !"Tt ".contains($0) }
+        let time = day.count < text.count ? text.dropFirst(day.count) : "T23:59:59"
         // West of Greenwich, the year 9999 ends on the first day of UTC's year 10000.
-        guard let day = parts.first, day.count == 10 || day == "10000-01-01" else { return nil }
-        // February the 30th would be read as a day in March.
-        guard let start = try? Date("\(day)T00:00:00Z", strategy: .iso8601), start.formatted(.iso8601).hasPrefix(day)
-        else { return nil }
-        var (time, zone) = (parts.count > 1 ? String(parts[1]) : "23:59:59", "Z")
-        if let start = time.firstIndex(where: { "Zz+-".contains($0) }) {
-            (time, zone) = (String(time[..<start]), time[start...].uppercased())
-        }
-        time = String(time.prefix { $0 != "." })
-        if time.count == 5 { time += ":00" }
-        guard let date = try? Date("\(day)T\(time)\(zone)", strategy: .iso8601) else { return nil }
-        timestamp = Timestamp(Int64(date.timeIntervalSince1970 * 1_000))
+        let (date, daysLater): (Substring, Int64) = day == "10000-01-01" ? ("9999-12-31", 1) : (day, 0)
+        guard let parsed = TimeText.parse("\(date)\(time)") else { return nil }
+        timestamp = Timestamp((parsed.rawValue / 1_000 + daysLater * 86_400) * 1_000)
     }
 
     package init(from decoder: any Decoder) throws {
@@ -42,7 +34,7 @@ package struct Moment: Codable, Hashable, Sendable {
         try container.encode(text)
     }
 
-    package var text: String { Date(timeIntervalSince1970: Double(timestamp.rawValue) / 1_000).formatted(.iso8601) }
+    package var text: String { "\(CivilTime(secondsSince1970: timestamp.rawValue / 1_000))Z" }
 }
 
 extension Moment {

@@ -6,7 +6,7 @@ struct DecodeEmitter {
     let isPublic: Bool
 
     func emit(into source: inout SwiftSource) {
-        let access = isPublic ? "public " : ""
+        let access = isPublic ? "public " : "package "
         source.block("\(access)init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError)") { body in
             if isPublic { body.line("try reader.checkVersion(version, in: Self.validVersions)") }
             if structure.flexible == "flexible" {

@@ -9,7 +9,7 @@ struct EncodeEmitter {
 
     func emit(into source: inout SwiftSource) {
         guard isPublic, structure.holdsExternalRecords else {
-            let access = isPublic ? "public " : ""
+            let access = isPublic ? "public " : "package "
             return emitFunction("\(access)func encode", into: &source)
         }
         source.line("/// - Precondition: also, no records are external: `encodeLayout` writes such a message.")

@@ -5,12 +5,17 @@ struct GuardEmitter {
     let declaration: Declaration
     private var request: [Field] { declaration.messages[0].fields }
 
-    static func source(of declarations: [Declaration]) throws -> String {
+    static func source(of declarations: [Declaration], in family: Family) throws -> String {
         var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/")
         source.blank()
         source.line("internal import ClusterSecurity")
-        source.line("package import KafkaProtocol")
-        for declaration in declarations where declaration.apiKey != nil && !declaration.needs.isByHand {
+        if family == .admin {
+            source.line("package import KafkaAdminProtocol")
+            source.line("package import KafkaFrontEnd")
+        }
+        source.line("\(family == .data ? "package" : "internal") import KafkaProtocol")
+        let apis = declarations.filter { $0.family == family && $0.apiKey != nil }
+        for declaration in apis where !declaration.needs.isByHand {
             source.blank()
             try GuardEmitter(declaration: declaration).emit(declaration.needs.list, into: &source)
         }

@@ -5,8 +5,9 @@ struct MessageEmitter {
     private let declaration: Declaration
 
     static func source(of declaration: Declaration) throws -> String {
-        var source = SwiftSource(madeFrom: "Tables/\(declaration.fileName)")
+        var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/\(declaration.fileName)")
         source.blank()
+        if declaration.family == .admin { source.line("public import KafkaProtocol") }
         source.line("public import Primitives")
         let emitter = MessageEmitter(declaration: declaration)
         for message in declaration.messages {

@@ -9,8 +9,6 @@ import Foundation
 @main
 struct ProtocolGenerator {
     private static let tables = "Modules/KafkaProtocol/Tables"
-    private static let messages = "Modules/KafkaProtocol/Generated"
-    private static let guards = "Modules/KafkaFrontEnd/Generated"
     private static let tests = "Tests/KafkaProtocolTests/Generated"
     private static let guardTests = "Tests/BrokerNodeTests/Generated"
 
@@ -39,7 +37,7 @@ struct ProtocolGenerator {
         var stale = wanted.filter { path, text in (try? String(contentsOfFile: path, encoding: .utf8)) != text }.map(
             \.key)
         if rewriting { try stale.forEach { try write(wanted[$0] ?? "", to: $0) } }
-        for folder in [messages, guards, tests, guardTests] {
+        for folder in Family.allCases.flatMap({ [$0.messages, $0.guards] }) + [tests, guardTests] {
             let present = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
             for path in present.map({ "\(folder)/\($0)" }) where wanted[path] == nil {
                 stale.append(path)
@@ -64,14 +62,16 @@ struct ProtocolGenerator {
             declarations.append(try TableParser.parse(text, file: name))
         }
         var files = [
-            "\(messages)/APIKey.swift": APIKeyEmitter.source(of: declarations),
-            "\(guards)/GuardedRequests.swift": try GuardEmitter.source(of: declarations),
+            "\(Family.data.messages)/APIKey.swift": APIKeyEmitter.source(of: declarations),
             "\(tests)/EveryMessage.swift": RandomEmitter.catalogue(of: declarations),
             "\(guardTests)/EveryRequest.swift": SampleEmitter.source(of: declarations),
         ]
+        for family in Family.allCases {
+            files["\(family.guards)/GuardedRequests.swift"] = try GuardEmitter.source(of: declarations, in: family)
+        }
         for declaration in declarations {
             let stem = declaration.fileName.replacing(".kafka", with: "")
-            files["\(messages)/\(stem).swift"] = try MessageEmitter.source(of: declaration)
+            files["\(declaration.family.messages)/\(stem).swift"] = try MessageEmitter.source(of: declaration)
             files["\(tests)/\(stem)+Random.swift"] = RandomEmitter.source(of: declaration)
         }
         return files

@@ -5,6 +5,7 @@ enum RandomEmitter {
     static func source(of declaration: Declaration) -> String {
         var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/\(declaration.fileName)")
         source.blank()
+        if declaration.family == .admin { source.line("import KafkaAdminProtocol") }
         source.line("import KafkaProtocol")
         for message in declaration.messages {
             let root = Structure(
@@ -24,6 +25,7 @@ enum RandomEmitter {
     static func catalogue(of declarations: [Declaration]) -> String {
         var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/")
         source.blank()
+        source.line("import KafkaAdminProtocol")
         source.line("import KafkaProtocol")
         source.blank()
         source.line("/// Every message there is code for.")

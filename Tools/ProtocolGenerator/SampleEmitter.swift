@@ -7,6 +7,7 @@ enum SampleEmitter {
         var source = SwiftSource(madeFrom: "Modules/KafkaProtocol/Tables/")
         source.blank()
         source.line("import ClusterSecurity")
+        source.line("import KafkaAdminProtocol")
         source.line("import KafkaProtocol")
         source.line("import Primitives")
         source.blank()

@@ -71,6 +71,7 @@ struct Declaration {
     /// nil for data.
     var apiKey: Int?
     var name: String
+    var family: Family
     var versions: VersionRange
     /// What `ApiVersions` claims, where that is not `versions`.
     var advertised: VersionRange

@@ -65,6 +65,7 @@ struct TableParser {
         } else {
             name = try need("data")[0]
         }
+        let family: Family = take("admin") == nil ? .data : .admin
         let versions = try range(try need("versions")[0], within: VersionRange(first: 0, last: Int(Int16.max)))
         let advertised = try take("advertised").map {
             try range($0.first ?? "", within: VersionRange(first: 0, last: versions.last))
@@ -79,7 +80,8 @@ struct TableParser {
         }
         guard next == lines.count else { throw fail("unexpected '\(lines[next].words[0])'") }
         return Declaration(
-            fileName: file, apiKey: key, name: name, versions: versions, advertised: advertised ?? versions,
+            fileName: file, apiKey: key, name: name, family: family, versions: versions,
+            advertised: advertised ?? versions,
             flexibleSince: since, needs: needs, messages: messages)
     }
 

@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import Groups
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives

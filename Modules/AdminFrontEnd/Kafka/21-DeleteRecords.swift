@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import OrderedCollections

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterControl
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives

@@ -2,6 +2,7 @@
 
 internal import ClusterControl
 internal import ControllerNode
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Groups
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives
 internal import Shard
 
 extension BrokerShard {
-    func offsetDelete(_ request: KafkaProtocol.OffsetDeleteRequest, _ context: RequestContext) {
+    func offsetDelete(_ request: KafkaAdminProtocol.OffsetDeleteRequest, _ context: RequestContext) {
         let partitions = request.topics.flatMap { topic in
             topic.partitions.map { TopicPartition(topic: topic.name, partition: PartitionIndex($0.partitionIndex)) }
         }

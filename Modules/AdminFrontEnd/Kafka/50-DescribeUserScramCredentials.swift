@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterSecurity
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Metadata

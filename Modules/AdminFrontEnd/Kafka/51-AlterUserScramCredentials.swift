@@ -3,6 +3,7 @@
 internal import ClusterControl
 internal import ClusterSecurity
 internal import ControllerNode
+internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Primitives

@@ -2,6 +2,7 @@
 
 internal import ClusterControl
 internal import ClusterSecurity
+internal import KafkaAdminProtocol
 internal import KafkaProtocol
 
 /// The fields of an access rule, as CreateAcls and DeleteAcls carry them.

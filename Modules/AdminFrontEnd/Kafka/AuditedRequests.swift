@@ -2,6 +2,7 @@
 
 internal import ClusterControl
 internal import ClusterSecurity
+internal import KafkaAdminProtocol
 package import KafkaFrontEnd
 internal import KafkaProtocol
 package import Metadata

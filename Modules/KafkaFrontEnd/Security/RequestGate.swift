@@ -4,7 +4,7 @@ internal import ClusterControl
 package import ClusterSecurity
 package import KafkaProtocol
 internal import Metadata
-internal import Primitives
+package import Primitives
 internal import Shard
 
 /// A request that is authorized before its handler sees it.
@@ -27,7 +27,7 @@ package enum Passage<Response> {
 
 extension GuardedRequest {
     /// Keeps the entries of `list` for which `refusal` returns nil.
-    mutating func keep<Entry>(
+    package mutating func keep<Entry>(
         _ list: WritableKeyPath<Self, [Entry]>, _ version: Int16, refusal: (Entry) -> ErrorCode?
     ) -> Passage<Response> {
         let entries = self[keyPath: list]
@@ -56,7 +56,7 @@ package final class RequestGate {
     fileprivate init(_ shard: BrokerShard, _ request: RequestContext) { (self.shard, self.request) = (shard, request) }
 
     /// The error code, or nil if the client may do `operation` on the resource or `other` on the cluster.
-    func refusal(
+    package func refusal(
         _ operation: AccessOperation, _ kind: ResourceKind, _ name: String, orCluster other: AccessOperation? = nil
     ) -> ErrorCode? {
         if allows(operation, kind, name) { return nil }
@@ -66,12 +66,12 @@ package final class RequestGate {
     }
 
     /// Authorizes an operation on the cluster.
-    func refusal(_ operation: AccessOperation, or other: AccessOperation? = nil) -> ErrorCode? {
+    package func refusal(_ operation: AccessOperation, or other: AccessOperation? = nil) -> ErrorCode? {
         refusal(operation, .cluster, ResourcePattern.clusterName, orCluster: other)
     }
 
     /// Authorizes an operation on a topic given by name or id. An unknown id passes, and the handler reports it.
-    func refusal(
+    package func refusal(
         _ operation: AccessOperation, topic name: String?, _ id: TopicID, orCluster other: AccessOperation? = nil
     ) -> ErrorCode? {
         var name = name ?? ""
@@ -83,7 +83,7 @@ package final class RequestGate {
     }
 
     /// Authorizes access to settings. Those of brokers and client metrics belong to the cluster.
-    func refusal(_ operation: AccessOperation, configOf type: Int8, _ name: String) -> ErrorCode? {
+    package func refusal(_ operation: AccessOperation, configOf type: Int8, _ name: String) -> ErrorCode? {
         switch ConfigTarget.Kind(kafkaType: type) {
         case .topic: refusal(operation, .topic, name)
         case .group: refusal(operation, .group, name)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/00-Produce.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/00-Produce.kafka: change that, not this.
 
 public import Primitives
 
@@ -66,7 +66,7 @@ public struct ProduceRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             if version <= 12 { name = try reader.readString(flexible: flexible) }
             if version == 13 { topicID = try reader.readTopicID() }
@@ -75,7 +75,7 @@ public struct ProduceRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             if version <= 12 { writer.writeString(name, flexible: flexible) }
             if version == 13 { writer.writeTopicID(topicID) }
@@ -94,7 +94,7 @@ public struct ProduceRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             index = try reader.readInt32()
             records = try reader.readNullableBytes(flexible: flexible)
@@ -110,7 +110,7 @@ public struct ProduceRequest: ProtocolRequest {
             }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             precondition(version >= 9 || expectedEndOffset == -1, "no expectedEndOffset in version \(version)")
             writer.writeInt32(index)
@@ -200,7 +200,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             if version <= 12 { name = try reader.readString(flexible: flexible) }
             if version == 13 { topicID = try reader.readTopicID() }
@@ -209,7 +209,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             if version <= 12 { writer.writeString(name, flexible: flexible) }
             if version == 13 { writer.writeTopicID(topicID) }
@@ -236,7 +236,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             index = try reader.readInt32()
             errorCode = try reader.readInt16()
@@ -260,7 +260,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
             }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             precondition(version >= 10 || currentLeader == LeaderIdAndEpoch(), "no currentLeader in version \(version)")
             writer.writeInt32(index)
@@ -291,14 +291,14 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             batchIndex = try reader.readInt32()
             batchIndexErrorMessage = try reader.readNullableString(flexible: flexible)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             writer.writeInt32(batchIndex)
             writer.writeNullableText(batchIndexErrorMessage, flexible: flexible)
@@ -315,13 +315,13 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             leaderID = try reader.readInt32()
             leaderEpoch = try reader.readInt32()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(leaderID)
             writer.writeInt32(leaderEpoch)
             writer.writeUInt8(0)
@@ -339,7 +339,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             nodeID = try reader.readInt32()
             host = try reader.readString(flexible: true)
             port = try reader.readInt32()
@@ -347,7 +347,7 @@ public struct ProduceResponse: ProtocolResponse, ThrottledResponse {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(nodeID)
             writer.writeString(host, flexible: true)
             writer.writeInt32(port)

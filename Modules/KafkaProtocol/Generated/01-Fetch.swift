@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/01-Fetch.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/01-Fetch.kafka: change that, not this.
 
 public import Primitives
 
@@ -122,13 +122,13 @@ public struct FetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             replicaID = try reader.readInt32()
             replicaEpoch = try reader.readInt64()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(replicaID)
             writer.writeInt64(replicaEpoch)
             writer.writeUInt8(0)
@@ -146,7 +146,7 @@ public struct FetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             if version <= 12 { topic = try reader.readString(flexible: flexible) }
             if version >= 13 { topicID = try reader.readTopicID() }
@@ -155,7 +155,7 @@ public struct FetchRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 12
             if version <= 12 { writer.writeString(topic, flexible: flexible) }
             if version >= 13 { writer.writeTopicID(topicID) }
@@ -183,7 +183,7 @@ public struct FetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             partition = try reader.readInt32()
             if version >= 9 { currentLeaderEpoch = try reader.readInt32() }
@@ -204,7 +204,7 @@ public struct FetchRequest: ProtocolRequest {
             }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 12
             precondition(version >= 12 || lastFetchedEpoch == -1, "no lastFetchedEpoch in version \(version)")
             writer.writeInt32(partition)
@@ -243,7 +243,7 @@ public struct FetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             if version <= 12 { topic = try reader.readString(flexible: flexible) }
             if version >= 13 { topicID = try reader.readTopicID() }
@@ -251,7 +251,7 @@ public struct FetchRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 12
             if version <= 12 { writer.writeString(topic, flexible: flexible) }
             if version >= 13 { writer.writeTopicID(topicID) }
@@ -354,7 +354,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             if version <= 12 { topic = try reader.readString(flexible: flexible) }
             if version >= 13 { topicID = try reader.readTopicID() }
@@ -363,7 +363,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16, cuts: inout [RecordsCut]) {
+        package func encode(into writer: inout ByteWriter, version: Int16, cuts: inout [RecordsCut]) {
             let flexible = version >= 12
             if version <= 12 { writer.writeString(topic, flexible: flexible) }
             if version >= 13 { writer.writeTopicID(topicID) }
@@ -397,7 +397,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             partitionIndex = try reader.readInt32()
             errorCode = try reader.readInt16()
@@ -423,7 +423,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
             }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16, cuts: inout [RecordsCut]) {
+        package func encode(into writer: inout ByteWriter, version: Int16, cuts: inout [RecordsCut]) {
             let flexible = version >= 12
             precondition(version >= 12 || divergingEpoch == EpochEndOffset(), "no divergingEpoch in version \(version)")
             precondition(version >= 12 || currentLeader == LeaderIdAndEpoch(), "no currentLeader in version \(version)")
@@ -470,13 +470,13 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             epoch = try reader.readInt32()
             endOffset = try reader.readInt64()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(epoch)
             writer.writeInt64(endOffset)
             writer.writeUInt8(0)
@@ -492,13 +492,13 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             leaderID = try reader.readInt32()
             leaderEpoch = try reader.readInt32()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(leaderID)
             writer.writeInt32(leaderEpoch)
             writer.writeUInt8(0)
@@ -513,13 +513,13 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             endOffset = try reader.readInt64()
             epoch = try reader.readInt32()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt64(endOffset)
             writer.writeInt32(epoch)
             writer.writeUInt8(0)
@@ -535,14 +535,14 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 12
             producerID = try reader.readInt64()
             firstOffset = try reader.readInt64()
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 12
             writer.writeInt64(producerID)
             writer.writeInt64(firstOffset)
@@ -561,7 +561,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             nodeID = try reader.readInt32()
             host = try reader.readString(flexible: true)
             port = try reader.readInt32()
@@ -569,7 +569,7 @@ public struct FetchResponse: ProtocolResponse, ThrottledResponse {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(nodeID)
             writer.writeString(host, flexible: true)
             writer.writeInt32(port)

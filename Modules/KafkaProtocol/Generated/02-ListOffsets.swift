@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/02-ListOffsets.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/02-ListOffsets.kafka: change that, not this.
 
 public import Primitives
 
@@ -66,7 +66,7 @@ public struct ListOffsetsRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -74,7 +74,7 @@ public struct ListOffsetsRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(name, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -92,7 +92,7 @@ public struct ListOffsetsRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             partitionIndex = try reader.readInt32()
             if version >= 4 { currentLeaderEpoch = try reader.readInt32() }
@@ -100,7 +100,7 @@ public struct ListOffsetsRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeInt32(partitionIndex)
             if version >= 4 { writer.writeInt32(currentLeaderEpoch) }
@@ -158,7 +158,7 @@ public struct ListOffsetsResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -166,7 +166,7 @@ public struct ListOffsetsResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(name, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -186,7 +186,7 @@ public struct ListOffsetsResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             partitionIndex = try reader.readInt32()
             errorCode = try reader.readInt16()
@@ -196,7 +196,7 @@ public struct ListOffsetsResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             precondition(version >= 4 || leaderEpoch == -1, "no leaderEpoch in version \(version)")
             writer.writeInt32(partitionIndex)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/03-Metadata.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/03-Metadata.kafka: change that, not this.
 
 public import Primitives
 
@@ -72,14 +72,14 @@ public struct MetadataRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             if version >= 10 { topicID = try reader.readTopicID() }
             name = try reader.readNullableString(flexible: flexible, nullable: version >= 10)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             if version >= 10 { writer.writeTopicID(topicID) }
             writer.writeNullableString(name, flexible: flexible, nullable: version >= 10)
@@ -163,7 +163,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             nodeID = try reader.readInt32()
             host = try reader.readString(flexible: flexible)
@@ -172,7 +172,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             writer.writeInt32(nodeID)
             writer.writeString(host, flexible: flexible)
@@ -198,7 +198,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             errorCode = try reader.readInt16()
             name = try reader.readNullableString(flexible: flexible, nullable: version >= 12)
@@ -209,7 +209,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             precondition(
                 version >= 8 || topicAuthorizedOperations == -2147483648,
@@ -242,7 +242,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 9
             errorCode = try reader.readInt16()
             partitionIndex = try reader.readInt32()
@@ -254,7 +254,7 @@ public struct MetadataResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 9
             writer.writeInt16(errorCode)
             writer.writeInt32(partitionIndex)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/08-OffsetCommit.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/08-OffsetCommit.kafka: change that, not this.
 
 public import Primitives
 
@@ -75,7 +75,7 @@ public struct OffsetCommitRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 8
             if version <= 9 { name = try reader.readString(flexible: flexible) }
             if version == 10 { topicID = try reader.readTopicID() }
@@ -84,7 +84,7 @@ public struct OffsetCommitRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 8
             if version <= 9 { writer.writeString(name, flexible: flexible) }
             if version == 10 { writer.writeTopicID(topicID) }
@@ -104,7 +104,7 @@ public struct OffsetCommitRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 8
             partitionIndex = try reader.readInt32()
             committedOffset = try reader.readInt64()
@@ -113,7 +113,7 @@ public struct OffsetCommitRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 8
             writer.writeInt32(partitionIndex)
             writer.writeInt64(committedOffset)
@@ -174,7 +174,7 @@ public struct OffsetCommitResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 8
             if version <= 9 { name = try reader.readString(flexible: flexible) }
             if version == 10 { topicID = try reader.readTopicID() }
@@ -183,7 +183,7 @@ public struct OffsetCommitResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 8
             if version <= 9 { writer.writeString(name, flexible: flexible) }
             if version == 10 { writer.writeTopicID(topicID) }
@@ -200,14 +200,14 @@ public struct OffsetCommitResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 8
             partitionIndex = try reader.readInt32()
             errorCode = try reader.readInt16()
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 8
             writer.writeInt32(partitionIndex)
             writer.writeInt16(errorCode)

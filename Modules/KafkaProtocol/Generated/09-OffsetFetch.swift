@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/09-OffsetFetch.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/09-OffsetFetch.kafka: change that, not this.
 
 public import Primitives
 
@@ -96,14 +96,14 @@ public struct OffsetFetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             name = try reader.readString(flexible: flexible)
             partitionIndexes = try reader.readIntegers(flexible: flexible)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(name, flexible: flexible)
             writer.writeIntegers(partitionIndexes, flexible: flexible)
@@ -124,7 +124,7 @@ public struct OffsetFetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             groupID = try reader.readString(flexible: true)
             if version >= 9 { memberID = try reader.readNullableString(flexible: true) }
             if version >= 9 { memberEpoch = try reader.readInt32() }
@@ -132,7 +132,7 @@ public struct OffsetFetchRequest: ProtocolRequest {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(groupID, flexible: true)
             if version >= 9 { writer.writeNullableString(memberID, flexible: true) }
             if version >= 9 { writer.writeInt32(memberEpoch) }
@@ -152,14 +152,14 @@ public struct OffsetFetchRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             if version <= 9 { name = try reader.readString(flexible: true) }
             if version == 10 { topicID = try reader.readTopicID() }
             partitionIndexes = try reader.readIntegers(flexible: true)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             if version <= 9 { writer.writeString(name, flexible: true) }
             if version == 10 { writer.writeTopicID(topicID) }
             writer.writeIntegers(partitionIndexes, flexible: true)
@@ -241,7 +241,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -249,7 +249,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(name, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -269,7 +269,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             partitionIndex = try reader.readInt32()
             committedOffset = try reader.readInt64()
@@ -279,7 +279,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeInt32(partitionIndex)
             writer.writeInt64(committedOffset)
@@ -300,14 +300,14 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             groupID = try reader.readString(flexible: true)
             topics = try reader.readArray(flexible: true, elementByteCountMin: 3, version: version)
             errorCode = try reader.readInt16()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(groupID, flexible: true)
             writer.writeArray(topics, flexible: true, version: version)
             writer.writeInt16(errorCode)
@@ -326,14 +326,14 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             if version <= 9 { name = try reader.readString(flexible: true) }
             if version == 10 { topicID = try reader.readTopicID() }
             partitions = try reader.readArray(flexible: true, elementByteCountMin: 20, version: version)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             if version <= 9 { writer.writeString(name, flexible: true) }
             if version == 10 { writer.writeTopicID(topicID) }
             writer.writeArray(partitions, flexible: true, version: version)
@@ -352,7 +352,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             partitionIndex = try reader.readInt32()
             committedOffset = try reader.readInt64()
             committedLeaderEpoch = try reader.readInt32()
@@ -361,7 +361,7 @@ public struct OffsetFetchResponse: ProtocolResponse, ThrottledResponse {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(partitionIndex)
             writer.writeInt64(committedOffset)
             writer.writeInt32(committedLeaderEpoch)

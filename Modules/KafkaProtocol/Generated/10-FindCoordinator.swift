@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/10-FindCoordinator.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/10-FindCoordinator.kafka: change that, not this.
 
 public import Primitives
 
@@ -134,7 +134,7 @@ public struct FindCoordinatorResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             key = try reader.readString(flexible: true)
             nodeID = try reader.readInt32()
             host = try reader.readString(flexible: true)
@@ -144,7 +144,7 @@ public struct FindCoordinatorResponse: ProtocolResponse, ThrottledResponse {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(key, flexible: true)
             writer.writeInt32(nodeID)
             writer.writeString(host, flexible: true)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/11-JoinGroup.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/11-JoinGroup.kafka: change that, not this.
 
 public import Primitives
 
@@ -68,14 +68,14 @@ public struct JoinGroupRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             name = try reader.readString(flexible: flexible)
             metadata = try reader.readBytes(flexible: flexible)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(name, flexible: flexible)
             writer.writeBytes(metadata, flexible: flexible)
@@ -151,7 +151,7 @@ public struct JoinGroupResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 6
             memberID = try reader.readString(flexible: flexible)
             if version >= 5 { groupInstanceID = try reader.readNullableString(flexible: flexible) }
@@ -159,7 +159,7 @@ public struct JoinGroupResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 6
             writer.writeString(memberID, flexible: flexible)
             if version >= 5 { writer.writeNullableString(groupInstanceID, flexible: flexible) }

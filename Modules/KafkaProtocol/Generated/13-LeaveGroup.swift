@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/13-LeaveGroup.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/13-LeaveGroup.kafka: change that, not this.
 
 public import Primitives
 
@@ -57,7 +57,7 @@ public struct LeaveGroupRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             memberID = try reader.readString(flexible: flexible)
             groupInstanceID = try reader.readNullableString(flexible: flexible)
@@ -65,7 +65,7 @@ public struct LeaveGroupRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeString(memberID, flexible: flexible)
             writer.writeNullableString(groupInstanceID, flexible: flexible)
@@ -129,7 +129,7 @@ public struct LeaveGroupResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             memberID = try reader.readString(flexible: flexible)
             groupInstanceID = try reader.readNullableString(flexible: flexible)
@@ -137,7 +137,7 @@ public struct LeaveGroupResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeString(memberID, flexible: flexible)
             writer.writeNullableString(groupInstanceID, flexible: flexible)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/14-SyncGroup.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/14-SyncGroup.kafka: change that, not this.
 
 public import Primitives
 
@@ -65,14 +65,14 @@ public struct SyncGroupRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             memberID = try reader.readString(flexible: flexible)
             assignment = try reader.readBytes(flexible: flexible)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeString(memberID, flexible: flexible)
             writer.writeBytes(assignment, flexible: flexible)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/18-ApiVersions.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/18-ApiVersions.kafka: change that, not this.
 
 public import Primitives
 
@@ -133,7 +133,7 @@ public struct ApiVersionsResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             apiKey = try reader.readInt16()
             minVersion = try reader.readInt16()
@@ -141,7 +141,7 @@ public struct ApiVersionsResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeInt16(apiKey)
             writer.writeInt16(minVersion)
@@ -159,14 +159,14 @@ public struct ApiVersionsResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             name = try reader.readString(flexible: true)
             minVersion = try reader.readInt16()
             maxVersion = try reader.readInt16()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(name, flexible: true)
             writer.writeInt16(minVersion)
             writer.writeInt16(maxVersion)
@@ -183,14 +183,14 @@ public struct ApiVersionsResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             name = try reader.readString(flexible: true)
             maxVersionLevel = try reader.readInt16()
             minVersionLevel = try reader.readInt16()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(name, flexible: true)
             writer.writeInt16(maxVersionLevel)
             writer.writeInt16(minVersionLevel)

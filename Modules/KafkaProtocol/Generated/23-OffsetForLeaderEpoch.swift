@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/23-OffsetForLeaderEpoch.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/23-OffsetForLeaderEpoch.kafka: change that, not this.
 
 public import Primitives
 
@@ -57,7 +57,7 @@ public struct OffsetForLeaderEpochRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             topic = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -65,7 +65,7 @@ public struct OffsetForLeaderEpochRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeString(topic, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -83,7 +83,7 @@ public struct OffsetForLeaderEpochRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             partition = try reader.readInt32()
             if version >= 2 { currentLeaderEpoch = try reader.readInt32() }
@@ -91,7 +91,7 @@ public struct OffsetForLeaderEpochRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeInt32(partition)
             if version >= 2 { writer.writeInt32(currentLeaderEpoch) }
@@ -149,7 +149,7 @@ public struct OffsetForLeaderEpochResponse: ProtocolResponse, ThrottledResponse 
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             topic = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -157,7 +157,7 @@ public struct OffsetForLeaderEpochResponse: ProtocolResponse, ThrottledResponse 
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeString(topic, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -176,7 +176,7 @@ public struct OffsetForLeaderEpochResponse: ProtocolResponse, ThrottledResponse 
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 4
             errorCode = try reader.readInt16()
             partition = try reader.readInt32()
@@ -185,7 +185,7 @@ public struct OffsetForLeaderEpochResponse: ProtocolResponse, ThrottledResponse 
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 4
             writer.writeInt16(errorCode)
             writer.writeInt32(partition)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/24-AddPartitionsToTxn.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/24-AddPartitionsToTxn.kafka: change that, not this.
 
 public import Primitives
 
@@ -102,7 +102,7 @@ public struct AddPartitionsToTxnRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             transactionalID = try reader.readString(flexible: true)
             producerID = try reader.readInt64()
             producerEpoch = try reader.readInt16()
@@ -111,7 +111,7 @@ public struct AddPartitionsToTxnRequest: ProtocolRequest {
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(transactionalID, flexible: true)
             writer.writeInt64(producerID)
             writer.writeInt16(producerEpoch)
@@ -130,13 +130,13 @@ public struct AddPartitionsToTxnRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             name = try reader.readString(flexible: true)
             partitions = try reader.readIntegers(flexible: true)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(name, flexible: true)
             writer.writeIntegers(partitions, flexible: true)
             writer.writeUInt8(0)
@@ -152,14 +152,14 @@ public struct AddPartitionsToTxnRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readIntegers(flexible: flexible)
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeString(name, flexible: flexible)
             writer.writeIntegers(partitions, flexible: flexible)
@@ -243,13 +243,13 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             transactionalID = try reader.readString(flexible: true)
             topicResults = try reader.readArray(flexible: true, elementByteCountMin: 3, version: version)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(transactionalID, flexible: true)
             writer.writeArray(topicResults, flexible: true, version: version)
             writer.writeUInt8(0)
@@ -265,13 +265,13 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             name = try reader.readString(flexible: true)
             resultsByPartition = try reader.readArray(flexible: true, elementByteCountMin: 7, version: version)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(name, flexible: true)
             writer.writeArray(resultsByPartition, flexible: true, version: version)
             writer.writeUInt8(0)
@@ -286,13 +286,13 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             partitionIndex = try reader.readInt32()
             partitionErrorCode = try reader.readInt16()
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeInt32(partitionIndex)
             writer.writeInt16(partitionErrorCode)
             writer.writeUInt8(0)
@@ -308,7 +308,7 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             name = try reader.readString(flexible: flexible)
             resultsByPartition = try reader.readArray(
@@ -316,7 +316,7 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeString(name, flexible: flexible)
             writer.writeArray(resultsByPartition, flexible: flexible, version: version)
@@ -332,14 +332,14 @@ public struct AddPartitionsToTxnResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             partitionIndex = try reader.readInt32()
             partitionErrorCode = try reader.readInt16()
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeInt32(partitionIndex)
             writer.writeInt16(partitionErrorCode)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/28-TxnOffsetCommit.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/28-TxnOffsetCommit.kafka: change that, not this.
 
 public import Primitives
 
@@ -83,7 +83,7 @@ public struct TxnOffsetCommitRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -91,7 +91,7 @@ public struct TxnOffsetCommitRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeString(name, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -110,7 +110,7 @@ public struct TxnOffsetCommitRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             partitionIndex = try reader.readInt32()
             committedOffset = try reader.readInt64()
@@ -119,7 +119,7 @@ public struct TxnOffsetCommitRequest: ProtocolRequest {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeInt32(partitionIndex)
             writer.writeInt64(committedOffset)
@@ -177,7 +177,7 @@ public struct TxnOffsetCommitResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             name = try reader.readString(flexible: flexible)
             partitions = try reader.readArray(
@@ -185,7 +185,7 @@ public struct TxnOffsetCommitResponse: ProtocolResponse, ThrottledResponse {
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeString(name, flexible: flexible)
             writer.writeArray(partitions, flexible: flexible, version: version)
@@ -201,14 +201,14 @@ public struct TxnOffsetCommitResponse: ProtocolResponse, ThrottledResponse {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             let flexible = version >= 3
             partitionIndex = try reader.readInt32()
             errorCode = try reader.readInt16()
             if flexible { try reader.skipTaggedFields() }
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             let flexible = version >= 3
             writer.writeInt32(partitionIndex)
             writer.writeInt16(errorCode)

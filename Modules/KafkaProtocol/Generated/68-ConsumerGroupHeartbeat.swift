@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/68-ConsumerGroupHeartbeat.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/68-ConsumerGroupHeartbeat.kafka: change that, not this.
 
 public import Primitives
 
@@ -71,13 +71,13 @@ public struct ConsumerGroupHeartbeatRequest: ProtocolRequest {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             topicID = try reader.readTopicID()
             partitions = try reader.readIntegers(flexible: true)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeTopicID(topicID)
             writer.writeIntegers(partitions, flexible: true)
             writer.writeUInt8(0)
@@ -136,12 +136,12 @@ public struct ConsumerGroupHeartbeatResponse: ProtocolResponse, ThrottledRespons
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             topicPartitions = try reader.readArray(flexible: true, elementByteCountMin: 18, version: version)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeArray(topicPartitions, flexible: true, version: version)
             writer.writeUInt8(0)
         }
@@ -155,13 +155,13 @@ public struct ConsumerGroupHeartbeatResponse: ProtocolResponse, ThrottledRespons
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             topicID = try reader.readTopicID()
             partitions = try reader.readIntegers(flexible: true)
             try reader.skipTaggedFields()
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeTopicID(topicID)
             writer.writeIntegers(partitions, flexible: true)
             writer.writeUInt8(0)

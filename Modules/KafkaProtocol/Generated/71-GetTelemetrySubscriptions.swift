@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/71-GetTelemetrySubscriptions.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/71-GetTelemetrySubscriptions.kafka: change that, not this.
 
 public import Primitives
 

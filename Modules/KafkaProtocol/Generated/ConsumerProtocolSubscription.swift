@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Made by protocol-generator from Tables/ConsumerProtocolSubscription.kafka: change that, not this.
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/ConsumerProtocolSubscription.kafka: change that, not this.
 
 public import Primitives
 
@@ -48,12 +48,12 @@ public struct ConsumerProtocolSubscription: ProtocolMessage {
         /// All fields at the protocol's defaults.
         public init() {}
 
-        init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
+        package init(decoding reader: inout ByteReader, version: Int16) throws(DecodeError) {
             topic = try reader.readString(flexible: false)
             partitions = try reader.readIntegers(flexible: false)
         }
 
-        func encode(into writer: inout ByteWriter, version: Int16) {
+        package func encode(into writer: inout ByteWriter, version: Int16) {
             writer.writeString(topic, flexible: false)
             writer.writeIntegers(partitions, flexible: false)
         }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import FoundationEssentials
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
+internal import Text
 internal import Usage
 
 /// A time in relative words ("3 hours ago") and in exact form.
@@ -12,7 +13,7 @@ struct TimeText: Sendable {
     let ago: String
 
     init(_ time: Timestamp, now: Timestamp = .now) {
-        moment = Date(timeIntervalSince1970: Double(time.rawValue) / 1_000).formatted(.iso8601)
+        moment = Moment(time).text
         let clock = moment.dropFirst(11).prefix(5)
         exact = "\(Words.date(time)), \(clock) UTC"
         let milliseconds = now.rawValue - time.rawValue
@@ -34,10 +35,8 @@ package enum Words {
 
     /// `24 December 2026`
     static func date(_ time: Timestamp) -> String {
-        let date = Date(timeIntervalSince1970: Double(time.rawValue) / 1_000).formatted(.iso8601)
-        let parts = date.prefix { $0 != "T" }.split(separator: "-").compactMap { Int($0) }
-        guard parts.count == 3, months.indices.contains(parts[1] - 1) else { return date }
-        return "\(parts[2]) \(months[parts[1] - 1]) \(parts[0])"
+        let date = CivilTime(secondsSince1970: time.rawValue / 1_000).date
+        return "\(date.day) \(months[date.month - 1]) \(date.year)"
     }
 
     /// `24 Dec`

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import BrokerNode
 import Foundation
+import KafkaAdminProtocol
 import KafkaProtocol
 import Primitives
 import Synchronization

@@ -2,6 +2,7 @@
 
 import ClusterSecurity
 import ControllerNode
+import KafkaAdminProtocol
 import KafkaFrontEnd
 import KafkaProtocol
 import Metadata

@@ -2,6 +2,7 @@
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/: change that, not this.
 
 import ClusterSecurity
+import KafkaAdminProtocol
 import KafkaProtocol
 import Primitives
 

@@ -2,6 +2,7 @@
 
 import BrokerNode
 import Foundation
+import KafkaAdminProtocol
 import KafkaProtocol
 import Primitives
 import Shard

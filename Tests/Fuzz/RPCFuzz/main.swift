@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AdminProtocol
+import Harness
 import Primitives
 import WireProtocol
 
@@ -12,14 +13,6 @@ import WireProtocol
 //   3  the same to a client with open calls
 //
 // Checksums are made to fit in 2 and 3: libFuzzer would not find its way past them.
-
-/// The run loop of libFuzzer, which is linked in by `-sanitize=fuzzer`.
-@_silgen_name("LLVMFuzzerRunDriver")
-func runFuzzer(
-    _ argumentCount: UnsafeMutablePointer<CInt>,
-    _ arguments: UnsafeMutablePointer<UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>>,
-    _ callback: @convention(c) (UnsafePointer<UInt8>?, Int) -> CInt
-) -> CInt
 
 /// Small limits, so that the fuzzer reaches them.
 let limits: RPCLimits = {
@@ -178,10 +171,9 @@ func feedClient(_ bytes: SharedBytes) {
     feedFrames(bytes, to: &client)
 }
 
-func runOne(_ data: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
-    guard count > 1 else { return 0 }
-    let bytes = SharedBytes(Array(UnsafeBufferPointer(start: data, count: count)))
-    let rest = bytes.slice(from: 1, count: count - 1)
+fuzz { bytes in
+    guard bytes.count > 1 else { return }
+    let rest = bytes.slice(from: 1, count: bytes.count - 1)
     switch bytes[0] % 4 {
     case 0: checkMessages(rest)
     case 1: feedRaw(rest)
@@ -190,10 +182,4 @@ func runOne(_ data: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
         feedFrames(rest, to: &server)
     default: feedClient(rest)
     }
-    return 0
 }
-
-var argumentCount = CommandLine.argc
-var arguments = CommandLine.unsafeArgv
-let status = runFuzzer(&argumentCount, &arguments) { runOne($0, $1) }
-precondition(status == 0, "the fuzzer ended with \(status)")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Harness
 import Primitives
 import RecordBatch
 
@@ -7,14 +8,6 @@ import RecordBatch
 //
 // The checksum is made to fit first: libFuzzer would not find its way past it. What validation takes, the reader must
 // read, and as many records as the header counts.
-
-/// The run loop of libFuzzer, which is linked in by `-sanitize=fuzzer`.
-@_silgen_name("LLVMFuzzerRunDriver")
-func runFuzzer(
-    _ argumentCount: UnsafeMutablePointer<CInt>,
-    _ arguments: UnsafeMutablePointer<UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>>,
-    _ callback: @convention(c) (UnsafePointer<UInt8>?, Int) -> CInt
-) -> CInt
 
 /// Small limits: the fuzzer looks for wrong steps, not for patience.
 let limits = DecompressionLimits(outputBytesMax: 1 << 20)
@@ -88,21 +81,10 @@ func validate(_ bytes: SharedBytes) {
     }
 }
 
-var arguments = CommandLine.unsafeArgv
-var argumentCount = CommandLine.argc
-let status = withUnsafeMutablePointer(to: &arguments) { pointer in
-    pointer.withMemoryRebound(
-        to: UnsafeMutablePointer<UnsafeMutablePointer<CChar>?>.self, capacity: 1
-    ) { rebound in
-        runFuzzer(&argumentCount, rebound) { start, count in
-            let bytes = Array(UnsafeBufferPointer(start: start, count: count))
-            iterate(SharedBytes(bytes))
-            validate(resealed(bytes))
-            for codec in Codec.allCases {
-                _ = try? Decompressor(limits: limits).decompress(SharedBytes(bytes), codec: codec)
-            }
-            return 0
-        }
+fuzz { bytes in
+    iterate(bytes)
+    validate(resealed(Array(bytes)))
+    for codec in Codec.allCases {
+        _ = try? Decompressor(limits: limits).decompress(bytes, codec: codec)
     }
 }
-precondition(status == 0, "the fuzzer ended with \(status)")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/21-DeleteRecords.kafka: change that, not this.
 
+import KafkaAdminProtocol
 import KafkaProtocol
 
 extension DeleteRecordsRequest: RandomMessage {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/35-DescribeLogDirs.kafka: change that, not this.
 
+import KafkaAdminProtocol
 import KafkaProtocol
 
 extension DescribeLogDirsRequest: RandomMessage {

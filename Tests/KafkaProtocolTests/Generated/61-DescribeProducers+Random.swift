@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/61-DescribeProducers.kafka: change that, not this.
 
+import KafkaAdminProtocol
 import KafkaProtocol
 
 extension DescribeProducersRequest: RandomMessage {

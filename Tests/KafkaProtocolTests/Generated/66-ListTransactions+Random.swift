@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/66-ListTransactions.kafka: change that, not this.
 
+import KafkaAdminProtocol
 import KafkaProtocol
 
 extension ListTransactionsRequest: RandomMessage {

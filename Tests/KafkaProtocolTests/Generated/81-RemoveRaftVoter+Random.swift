@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Made by protocol-generator from Modules/KafkaProtocol/Tables/81-RemoveRaftVoter.kafka: change that, not this.
 
+import KafkaAdminProtocol
 import KafkaProtocol
 
 extension RemoveRaftVoterRequest: RandomMessage {

@@ -117,7 +117,7 @@ struct RegistrySession: Sendable {
                     "there is no password for \(user), and no terminal to ask for one",
                     advice: ["Set \(role.variable("PASSWORD")) or \(role.variable("PASSWORD_FILE"))."])
             }
-            authorization = "Basic \(Data("\(user):\(password)".utf8).base64EncodedString())"
+            authorization = "Basic \(Base64.encode("\(user):\(password)".utf8))"
         }
         let tls = try Login(ca: ca ?? variable("CA")).tls()
         (client, self.url, self.role) = (RegistryClient(location, authorization: authorization, tls: tls), url, role)

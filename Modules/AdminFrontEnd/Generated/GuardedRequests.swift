@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+// Made by protocol-generator from Modules/KafkaProtocol/Tables/: change that, not this.
+
+internal import ClusterSecurity
+package import KafkaAdminProtocol
+package import KafkaFrontEnd
+internal import KafkaProtocol
+
+extension DescribeGroupsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.groups, version) { gate.refusal(.describe, .group, $0) }
+    }
+}
+
+extension ListGroupsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> { .granted }
+}
+
+extension CreateTopicsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.topics, version) { gate.refusal(.create, .topic, $0.name, orCluster: .create) }
+    }
+}
+
+extension DeleteTopicsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if version == 6 {
+            return keep(\.topics, version) { gate.refusal(.delete, topic: $0.name, $0.topicID, orCluster: .delete) }
+        }
+        return keep(\.topicNames, version) { gate.refusal(.delete, .topic, $0, orCluster: .delete) }
+    }
+}
+
+extension DeleteRecordsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.topics, version) { gate.refusal(.delete, .topic, $0.name) }
+    }
+}
+
+extension WriteTxnMarkersRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.clusterAction, or: .alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeAclsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describe) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension CreateAclsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DeleteAclsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeConfigsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.resources, version) { gate.refusal(.describeConfigs, configOf: $0.resourceType, $0.resourceName) }
+    }
+}
+
+extension AlterConfigsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.resources, version) { gate.refusal(.alterConfigs, configOf: $0.resourceType, $0.resourceName) }
+    }
+}
+
+extension AlterReplicaLogDirsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeLogDirsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describe) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension CreatePartitionsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.topics, version) { gate.refusal(.alter, .topic, $0.name) }
+    }
+}
+
+extension DeleteGroupsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.groupsNames, version) { gate.refusal(.delete, .group, $0) }
+    }
+}
+
+extension ElectLeadersRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension IncrementalAlterConfigsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.resources, version) { gate.refusal(.alterConfigs, configOf: $0.resourceType, $0.resourceName) }
+    }
+}
+
+extension AlterPartitionReassignmentsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension ListPartitionReassignmentsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describe) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension OffsetDeleteRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.delete, .group, groupID) { return .refused(code) }
+        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.name) }
+    }
+}
+
+extension DescribeClientQuotasRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describeConfigs) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension AlterClientQuotasRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alterConfigs) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeUserScramCredentialsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describe) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension AlterUserScramCredentialsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeQuorumRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describe) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension UpdateFeaturesRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeClusterRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> { .granted }
+}
+
+extension DescribeProducersRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.name) }
+    }
+}
+
+extension UnregisterBrokerRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeTransactionsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.transactionalIDs, version) { gate.refusal(.describe, .transactionalID, $0) }
+    }
+}
+
+extension ListTransactionsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> { .granted }
+}
+
+extension ListConfigResourcesRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.describeConfigs) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension DescribeTopicPartitionsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.topics, version) { gate.refusal(.describe, .topic, $0.name) }
+    }
+}
+
+extension AddRaftVoterRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
+
+extension RemoveRaftVoterRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.alter) { return .refused(code) }
+        return .granted
+    }
+}
