@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import Synchronization
 public import Transport
 public import WireProtocol
@@ -10,8 +11,10 @@ public import WireProtocol
 /// `message` says what is wrong and whose `remedy` says what to do. The items of one request fail independently, each
 /// with its own `error`.
 public final class AdminClient: Sendable {
-    /// One RPC client per address.
-    private let clients: [RPCClient]
+    /// One RPC client per address: those that the caller named, then those of `learnBrokers`.
+    private let known: Mutex<[RPCClient]>
+    private let connect: @Sendable (NetworkAddress) -> RPCClient
+    private var clients: [RPCClient] { known.withLock { $0 } }
     /// Selects the current client, modulo their number. It is incremented when a node fails.
     private let turn = Atomic(0)
     /// How long each call may take.
@@ -25,7 +28,8 @@ public final class AdminClient: Sendable {
         deadlineMilliseconds: Int64 = RPCClient.callMillisecondsDefault, limits: RPCLimits = RPCLimits(),
         loop: ShardLoop
     ) {
-        clients = [RPCClient(address: address, hello: hello, limits: limits, loop: loop)]
+        connect = { RPCClient(address: $0, hello: hello, limits: limits, loop: loop) }
+        known = Mutex([connect(address)])
         self.deadlineMilliseconds = deadlineMilliseconds
         ownGroup = nil
     }
@@ -51,13 +55,24 @@ public final class AdminClient: Sendable {
             addresses.append(parsed)
         }
         let group = ShardLoopGroup(count: 1, credentials: credentials)
-        clients = addresses.map { RPCClient(address: $0, hello: hello, loop: group.loops[0]) }
+        connect = { RPCClient(address: $0, hello: hello, loop: group.loops[0]) }
+        known = Mutex(addresses.map(connect))
         self.deadlineMilliseconds = deadlineMilliseconds
         ownGroup = group
     }
 
     /// The RPC client currently in use, for calling methods of other catalogues.
-    public var rpc: RPCClient { clients[turn.load(ordering: .relaxed) % clients.count] }
+    public var rpc: RPCClient { known.withLock { $0[turn.load(ordering: .relaxed) % $0.count] } }
+
+    /// Adds the brokers of today to those that the client turns to. A service calls it from time to time, so that it
+    /// outlives the brokers that it began with.
+    public func learnBrokers() async throws(RPCError) {
+        let addresses = try await clusterInfo().brokers.flatMap(\.endpoints).filter { $0.listenerName == "RPC" }
+            .map { NetworkAddress(host: $0.host, port: Int($0.port)) }
+        known.withLock { clients in
+            clients += addresses.filter { address in !clients.contains { $0.address == address } }.map(connect)
+        }
+    }
 
     /// Cancels calls in progress and closes the connections. Call it once, when done with the client.
     public func close() async {
@@ -70,7 +85,7 @@ public final class AdminClient: Sendable {
     ) async throws(RPCError) -> Response {
         var attemptCount = 0
         while true {
-            let turn = turn.load(ordering: .relaxed)
+            let (clients, turn) = (clients, turn.load(ordering: .relaxed))
             attemptCount += 1
             do throws(RPCError) {
                 return try await clients[turn % clients.count].call(

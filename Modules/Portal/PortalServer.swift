@@ -40,7 +40,8 @@ public struct PortalServer: Sendable {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
             let worker = PortalWorker(service: service, webhookHosts: settings.webhookHosts, address: address)
-            let jobs = [.provisioning(Subject.all.flatMap(\.provisionedRows))] + Subject.all.flatMap(\.jobs)
+            let jobs =
+                [.brokers, .provisioning(Subject.all.flatMap(\.provisionedRows))] + Subject.all.flatMap(\.jobs)
             return PortalServer(
                 listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })
         } catch {

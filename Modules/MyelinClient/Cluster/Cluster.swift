@@ -31,6 +31,8 @@ struct Lane: Hashable, Sendable {
 actor Cluster {
     private static let openMilliseconds: Int64 = 10_000
     private static let requestMilliseconds: Int64 = 10_000
+    /// How often the client asks which brokers there are, so that it outlives those that it began with.
+    private static let brokerWatchInterval = Duration.seconds(10)
     /// The newest Metadata version that the client sends.
     private static let metadataVersion: Int16 = 9
 
@@ -50,6 +52,7 @@ actor Cluster {
     private var brokers: [NodeID: NetworkAddress] = [:]
     private var topics: [String: TopicView] = [:]
     private var nextBootstrap = 0
+    private var brokerWatch: Task<Void, Never>?
     private var isClosed = false
 
     init(
@@ -66,9 +69,11 @@ actor Cluster {
 
     func close() async {
         isClosed = true
+        brokerWatch?.cancel()
         await close(sessions.keys.map { $0 })
         for client in clients.values { await client.close() }
         clients = [:]
+        await brokerWatch?.value
         await group.shutDown()
     }
 
@@ -192,6 +197,7 @@ actor Cluster {
         for broker in response.brokers {
             brokers[NodeID(broker.nodeID)] = NetworkAddress(host: broker.host, port: Int(broker.port))
         }
+        if brokerWatch == nil, !isClosed { brokerWatch = Task { await watchBrokers() } }
         for topic in response.topics {
             guard let name = topic.name else { continue }
             // A missing leader is a partition-level error, which is reported when the partition is used.
@@ -201,6 +207,13 @@ actor Cluster {
                 partitions: ordered.map {
                     TopicView.Partition(leader: NodeID($0.leaderID), leaderEpoch: LeaderEpoch($0.leaderEpoch))
                 })
+        }
+    }
+
+    private func watchBrokers() async {
+        while (try? await Task.sleep(for: Self.brokerWatchInterval)) != nil {
+            // Producers and consumers report it themselves if no broker answers.
+            try? await refresh([])
         }
     }
 
