@@ -83,7 +83,7 @@ func validate(_ bytes: SharedBytes) {
 
 fuzz { bytes in
     iterate(bytes)
-    validate(resealed(Array(bytes)))
+    validate(resealed(bytes.array))
     for codec in Codec.allCases {
         _ = try? Decompressor(limits: limits).decompress(bytes, codec: codec)
     }
