@@ -12,6 +12,8 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
     case lossManifest = "__loss_manifest"
     /// The portal's rows: accounts, tenants, requests, statements.
     case portal = "_portal"
+    /// The usage of all environments by day, which the portal keeps for longer than the brokers keep their reports.
+    case portalUsage = "_portal_usage"
     /// The schema registry's subjects and versions, in the form of Confluent's registry.
     case schemas = "_schemas"
     /// Transactional ids, their producers and transactions.
@@ -32,7 +34,7 @@ public enum InternalTopic: String, Sendable, CaseIterable, Codable {
     public var writer: Writer {
         switch self {
         case .audit, .consumerOffsets, .lossManifest, .transactionState, .usage: .brokers
-        case .portal, .schemas: .service
+        case .portal, .portalUsage, .schemas: .service
         }
     }
 

@@ -17,7 +17,7 @@ extension InternalTopic {
         switch self {
         case .consumerOffsets: settings[.offsetsTopicPartitions]
         case .transactionState: settings[.transactionTopicPartitions]
-        case .audit, .lossManifest, .portal, .schemas, .usage: 1
+        case .audit, .lossManifest, .portal, .portalUsage, .schemas, .usage: 1
         }
     }
 
@@ -27,7 +27,7 @@ extension InternalTopic {
             switch self {
             case .audit, .consumerOffsets, .lossManifest, .usage: settings[.offsetsTopicReplicationFactor]
             case .transactionState: settings[.transactionTopicReplicationFactor]
-            case .portal, .schemas: Self.serviceReplicaCount
+            case .portal, .portalUsage, .schemas: Self.serviceReplicaCount
             }
         return min(wanted, max(1, brokerCount))
     }
@@ -51,6 +51,9 @@ extension InternalTopic {
         case .transactionState: return compacted + segments(of: .transactionTopicSegmentBytes)
         // An index that was offline for less than a day finds every tombstone that it has missed.
         case .portal: return compacted + [("delete.retention.ms", "86400000"), inSyncMin]
+        // A day is written after it has ended, so its records outlast the 400 days for which usage is shown.
+        case .portalUsage:
+            return [("cleanup.policy", "compact,delete")] + retained(days: 401).dropFirst() + [inSyncMin]
         // A schema of the largest size fits, however many of its characters JSON has to escape.
         case .schemas: return compacted + [("max.message.bytes", "\(8 << 20)"), inSyncMin]
         }

@@ -126,7 +126,7 @@ extension BrokerShard {
             let ledger = LossLedger(partition: partition, shard: self)
             lossLedgers[partition.id] = ledger
             ledger.load()
-        case .audit, .portal, .schemas, .usage, nil: break
+        case .audit, .portal, .portalUsage, .schemas, .usage, nil: break
         }
     }
 }
