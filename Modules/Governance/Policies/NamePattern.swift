@@ -67,7 +67,18 @@ public struct NamePattern: Hashable, Sendable {
     ///
     /// - Parameter tenant: The topic's owner; nil if it has none.
     public func matches(_ name: String, tenant: String?) -> Bool {
+        matchingLengths(of: Array(name.utf8), tenant: tenant)[name.utf8.count]
+    }
+
+    /// Whether the pattern matches the whole of `name`, or a beginning of it that a hyphen follows.
+    func matchesStem(of name: String, tenant: String?) -> Bool {
         let bytes = Array(name.utf8)
+        let matching = matchingLengths(of: bytes, tenant: tenant)
+        return matching[bytes.count] || bytes.indices.contains { matching[$0] && bytes[$0] == UInt8(ascii: "-") }
+    }
+
+    /// For each length from 0, whether the pattern matches exactly that many bytes at the start.
+    private func matchingLengths(of bytes: [UInt8], tenant: String?) -> [Bool] {
         /// `reached[i]` is true if the elements so far can match exactly the first `i` bytes.
         var reached = [Bool](repeating: false, count: bytes.count + 1)
         reached[0] = true
@@ -91,7 +102,7 @@ public struct NamePattern: Hashable, Sendable {
             }
             reached = next
         }
-        return reached[bytes.count]
+        return reached
     }
 }
 

@@ -9,6 +9,7 @@ public enum PolicySubject: Hashable, Sendable {
 
     /// The tenant that owns a topic. In a name pattern, `{tenant}` stands for it.
     public static let owner = PolicySubject.setting("myelin.owner")
+    static let cleanupPolicy = PolicySubject.setting("cleanup.policy")
 
     public init(_ text: String) {
         self = [.name, .partitions, .replicationFactor].first { $0.text == text } ?? .setting(text)
@@ -41,6 +42,14 @@ public struct PolicyRule: Hashable, Sendable {
 
     public let subject: PolicySubject
     public let constraint: Constraint
+
+    /// What a limit on retention implies, since the brokers apply no retention without a cleanup policy.
+    static let someCleanup = PolicyRule(subject: .cleanupPolicy, constraint: .oneOf(["delete", "compact"]))
+
+    private init(subject: PolicySubject, constraint: Constraint) {
+        self.subject = subject
+        self.constraint = constraint
+    }
 
     /// - Parameter text: The constraint in the form of `constraintText`. Numbers may use any supported unit.
     public init(_ subject: PolicySubject, _ text: String) throws(PolicyRuleProblem) {
@@ -79,6 +88,16 @@ public struct PolicyRule: Hashable, Sendable {
     }
 
     public var isRange: Bool { if case .range = constraint { true } else { false } }
+
+    /// Whether the rule forbids keeping records without a limit.
+    var limitsRetention: Bool {
+        guard subject == .setting("retention.ms") || subject == .setting("retention.bytes") else { return false }
+        switch constraint {
+        case .required, .pattern: return false
+        case .range(_, let max): return max != nil
+        case .oneOf(let values): return !values.contains { subject.quantity(of: $0) == .max }
+        }
+    }
 
     /// The constraint as a user would write it.
     public var constraintText: String {

@@ -20,7 +20,7 @@ extension PolicyViolation: CustomStringConvertible {
     private var problem: String {
         let subject = rule.subject
         let example = validValue.isEmpty ? "" : ", for example '\(validValue)'"
-        let value = found.map(subject.text(of:)) ?? "not set"
+        let value = found.map { $0.isEmpty ? "empty" : subject.text(of: $0) } ?? "not set"
         switch rule.constraint {
         case .pattern(let pattern): return "use \(pattern.advice)\(example)"
         case .required: return "\(subject.text) must be set\(example)"

@@ -15,8 +15,10 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
         self.rules = rules.sorted { $0.subject.text < $1.subject.text }
     }
 
+    /// A prefix also covers the topics that have a program's prefix before it, such as `changelog__payments.x`.
     public func covers(_ topic: String) -> Bool {
-        topics.last == "*" ? topic.hasPrefix(topics.dropLast()) : topic == topics
+        guard topics.last == "*" else { return topic == topics }
+        return [topic, TopicNamespace.withoutPrefix(topic)].contains { $0?.hasPrefix(topics.dropLast()) == true }
     }
 
     /// The rules that a topic breaks.
@@ -25,10 +27,23 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
     ///   breaks a newer policy can thus still be changed in other respects.
     public func violations(of topic: PlannedTopic, changing changed: Set<PolicySubject>? = nil) -> [PolicyViolation] {
         guard covers(topic.name) else { return [] }
-        return rules.filter { changed?.contains($0.subject) ?? true }.compactMap { rule in
-            guard let valid = rule.validValue(for: topic) else { return nil }
-            return PolicyViolation(
-                topic: topic.name, policy: name, rule: rule, found: topic.value(of: rule.subject), validValue: valid)
+        func isChecked(_ subject: PolicySubject) -> Bool { changed?.contains(subject) ?? true }
+        var found = rules.filter { isChecked($0.subject) }.compactMap { violation(of: $0, by: topic) }
+        if isChecked(.cleanupPolicy), topic.isNeverCleaned, rules.contains(where: \.limitsRetention),
+            !found.contains(where: { $0.rule.subject == .cleanupPolicy })
+        {
+            found += [violation(of: .someCleanup, by: topic)].compactMap { $0 }
+        }
+        return found
+    }
+
+    /// The settings whose defaults `PlannedTopic.inherited` must have for this policy.
+    public var settingNames: [String] { (rules.map(\.subject) + [.cleanupPolicy]).filter(\.isSetting).map(\.text) }
+
+    private func violation(of rule: PolicyRule, by topic: PlannedTopic) -> PolicyViolation? {
+        rule.validValue(for: topic).map {
+            PolicyViolation(
+                topic: topic.name, policy: name, rule: rule, found: topic.value(of: rule.subject), validValue: $0)
         }
     }
 }
@@ -40,7 +55,7 @@ public struct PlannedTopic: Hashable, Sendable {
     public var replicationFactor: Int
     /// The settings that are set on the topic itself.
     public var settings: [String: String]
-    /// The defaults that apply where the topic sets nothing. Must include every setting that a rule constrains.
+    /// The defaults that apply where the topic sets nothing. Must include each policy's `settingNames`.
     public var inherited: [String: String]
 
     public init(
@@ -54,8 +69,22 @@ public struct PlannedTopic: Hashable, Sendable {
         self.inherited = inherited
     }
 
-    /// The owning tenant; nil if there is none.
-    var owner: String? { settings[PolicySubject.owner.text].flatMap { $0.isEmpty ? nil : $0 } }
+    /// The owning tenant; nil if there is none. A name with a program's prefix tells it, because those programs offer
+    /// no way to set it.
+    var owner: String? {
+        if let owner = settings[PolicySubject.owner.text], !owner.isEmpty { return owner }
+        return TopicNamespace.withoutPrefix(name).flatMap(TopicNamespace.tenant)
+    }
+
+    /// Whether the cleanup policy is the empty list, under which no record is ever removed.
+    var isNeverCleaned: Bool { value(of: .cleanupPolicy)?.contains(where: \.isLetter) == false }
+
+    /// Of a name that a program has generated, only the part that its user chose has to match.
+    fileprivate func hasName(like pattern: NamePattern) -> Bool {
+        pattern.matches(name, tenant: owner)
+            || TopicNamespace.isGenerated(name)
+                && pattern.matchesStem(of: TopicNamespace.withoutPrefix(name) ?? name, tenant: owner)
+    }
 
     func value(of subject: PolicySubject) -> String? {
         switch subject {
@@ -73,12 +102,12 @@ extension PolicyRule {
         let value = topic.value(of: subject)
         switch constraint {
         case .pattern(let pattern):
-            guard !pattern.matches(topic.name, tenant: topic.owner) else { return nil }
+            guard !topic.hasName(like: pattern) else { return nil }
             return pattern.example(like: topic.name, tenant: topic.owner)
         case .required:
             guard topic.settings[subject.text]?.isEmpty ?? true else { return nil }
             guard subject == .owner else { return topic.inherited[subject.text].map(subject.text(of:)) ?? "" }
-            return String(topic.name.lowercased().prefix { $0.isLetter || $0.isNumber })
+            return topic.owner != nil ? nil : String(topic.name.lowercased().prefix { $0.isLetter || $0.isNumber })
         case .range(let min, let max):
             let number = value.flatMap(subject.quantity)
             if let number, number >= min ?? .min, number <= max ?? .max { return nil }
