@@ -108,7 +108,7 @@ let modules: [Target] = [
     module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
     module("ClusterSecurity", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("Governance", .on, ["Primitives"]),
-    module("Tenancy", .off, ["Primitives", "OrderedCollections"]),
+    module("Tenancy", .off, ["Primitives", "Governance", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "DequeModule"]),
     module("Usage", .on, ["Primitives", "Text", "Metering"]),
     module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),

@@ -17,6 +17,16 @@ public struct ClientApplication: ProvisionedRow {
     public var createdAt: Timestamp
     /// When the application's password was last issued; nil if it has none.
     public var keyedAt: Timestamp?
+    /// nil for a plain client, and in rows that were written before applications could say what they are.
+    var declaredProgram: Program?
+
+    public var program: Program {
+        get { declaredProgram ?? .client }
+        set { declaredProgram = newValue == .client ? nil : newValue }
+    }
+
+    /// All names that the application may use as its tenant's own.
+    public var claims: [NameClaim] { NameClaim.claims(of: program, in: tenant) }
 
     /// The user name that clients log in with: `tenant.name`.
     public var user: String { "\(tenant).\(name)" }
@@ -41,15 +51,30 @@ extension Rows {
 
 extension Draft {
     public mutating func createApplication(
-        _ name: String, of tenant: String, in environment: String, by account: Account
+        _ name: String, of tenant: String, in environment: String, as program: Program = .client, by account: Account
     ) throws -> ClientApplication {
         try self.tenant(tenant, for: account, as: .developer)
         try Self.check(name: name, "name", example: "billing")
-        let application = ClientApplication(
+        var application = ClientApplication(
             environment: environment, tenant: tenant, name: name, createdBy: account.email, createdAt: now)
+        application.program = program
         guard try find(ClientApplication.self, application.id) == nil else {
             throw TenancyRefusal.alreadyExists("application", name: application.user)
         }
+        put(application)
+        return application
+    }
+
+    /// Changes what an application is, and thus the names that it may use.
+    public mutating func setProgram(
+        _ program: Program, of user: String, in environment: String, by account: Account
+    ) throws -> ClientApplication {
+        var application = try application(user, in: environment, for: account, as: .developer)
+        guard application.state != .removing else {
+            throw TenancyRefusal.conflict("application '\(user)' is being deleted")
+        }
+        application.program = program
+        application.ask(for: .requested)
         put(application)
         return application
     }
