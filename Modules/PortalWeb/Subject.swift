@@ -24,6 +24,7 @@ package struct Subject: Sendable {
     /// The rows that describe something in a cluster. A job applies those that are left pending.
     package var provisionedRows: [any Provisionable.Type] = []
     /// The members by which it looks rows up. A lookup by any other member scans all rows of the kind.
+    /// `"tenant,state"` is one index, for lookups by both members.
     package var indexedMembers: [String] = []
     /// The members for full-text search, by the kind of row. Matches in the first member rank first.
     package var searchedMembers: [String: [String]] = [:]

@@ -34,7 +34,8 @@ let portalSettings: [SettingDefinition] = [
     SettingDefinition(
         "myelin.portal.admins", .list, default: "",
         meaning: "Email addresses of the platform's administrators, who sign in through the provider of "
-            + "myelin.portal.oidc.issuer. Empty: the first account that registers becomes an administrator."),
+            + "myelin.portal.oidc.issuer. Empty: the first account that registers becomes an administrator, "
+            + "unless myelin.portal.oidc.admin.groups is set."),
     SettingDefinition(
         "myelin.portal.registration", .boolean, default: "true",
         meaning: "Whether users can register their own accounts."),
@@ -47,8 +48,8 @@ let portalSettings: [SettingDefinition] = [
             + "sign-in; 15 takes 32 MiB."),
     SettingDefinition(
         "myelin.portal.address", .string, default: nil, .beginning(["https://", "http://"]),
-        meaning: "URL at which browsers reach the portal, such as https://portal.example.com. With https, cookies "
-            + "require TLS."),
+        meaning: "URL at which browsers reach the portal, such as https://portal.example.com, without a path. With "
+            + "https, cookies require TLS."),
     SettingDefinition(
         "myelin.portal.oidc.issuer", .string, default: nil, .beginning(["https://"]),
         meaning: "OpenID Connect provider through which users can also sign in. Needs myelin.portal.oidc.client.id and "
@@ -64,11 +65,34 @@ let portalSettings: [SettingDefinition] = [
         "myelin.portal.oidc.truststore.location", .string, default: nil, .nonEmpty,
         meaning: "PEM file with the authority that issued the identity provider's certificate. Not set: the system's "
             + "authorities."),
+    SettingDefinition(
+        "myelin.portal.oidc.scopes", .list, default: "openid,email,profile",
+        meaning: "Scopes that the portal asks the identity provider for. Some providers name groups only with a "
+            + "further scope, such as groups."),
+    SettingDefinition(
+        "myelin.portal.oidc.trust.email", .boolean, default: "false",
+        meaning: "Whether an address counts as proved when the identity provider sends no email_verified. Set it only "
+            + "if users cannot choose their address there."),
+    SettingDefinition(
+        "myelin.portal.oidc.groups.claim", .string, default: "groups", .nonEmpty,
+        meaning: "Claim in which the identity provider lists a user's groups."),
+    SettingDefinition(
+        "myelin.portal.oidc.groups.days", .int, default: "14", .between(1, 3650),
+        meaning: "Days after a user's last sign-in through the identity provider at which the roles that groups gave "
+            + "end."),
+    SettingDefinition(
+        "myelin.portal.oidc.admin.groups", .list, default: "",
+        meaning: "Groups of the identity provider whose members are the platform's administrators."),
+    SettingDefinition(
+        "myelin.portal.trusted.proxies", .list, default: "",
+        meaning: "IP addresses or networks, such as 10.0.0.0/8, of the proxies in front of the portal. It takes the "
+            + "client's address from their X-Forwarded-For or Forwarded header."),
 ]
 
 extension BrokerKey where Value == Int {
     public static var portalPort: Self { Self("myelin.portal.port") }
     public static var portalPasswordLogRounds: Self { Self("myelin.portal.password.cost") }
+    public static var portalProviderGroupDays: Self { Self("myelin.portal.oidc.groups.days") }
 }
 
 extension BrokerKey where Value == String? {
@@ -85,15 +109,20 @@ extension BrokerKey where Value == String? {
 extension BrokerKey where Value == String {
     public static var portalHost: Self { Self("myelin.portal.host") }
     public static var portalEnvironment: Self { Self("myelin.portal.environment") }
+    public static var portalProviderGroupsClaim: Self { Self("myelin.portal.oidc.groups.claim") }
 }
 
 extension BrokerKey where Value == [String] {
     public static var portalAdmins: Self { Self("myelin.portal.admins") }
     public static var portalWebhookHosts: Self { Self("myelin.portal.webhook.hosts") }
+    public static var portalProviderScopes: Self { Self("myelin.portal.oidc.scopes") }
+    public static var portalAdminGroups: Self { Self("myelin.portal.oidc.admin.groups") }
+    public static var portalTrustedProxies: Self { Self("myelin.portal.trusted.proxies") }
 }
 
 extension BrokerKey where Value == Bool {
     public static var allowsPortalRegistration: Self { Self("myelin.portal.registration") }
+    public static var trustsPortalProviderEmail: Self { Self("myelin.portal.oidc.trust.email") }
 }
 
 extension BrokerKey where Value == NamedTexts {

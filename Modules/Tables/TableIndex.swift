@@ -68,9 +68,11 @@ package final class TableIndex: Sendable {
                 CREATE INDEX changes_position ON changes (position);
                 CREATE TABLE state (name TEXT PRIMARY KEY, value) WITHOUT ROWID;
                 """)
-        for member in settings.indexedMembers {
+        for index in settings.indexedMembers {
+            let members = index.split(separator: ",").map(String.init)
+            let columns = members.map(TableRows.expression).joined(separator: ", ")
             try database.execute(
-                sql: "CREATE INDEX rows_\(member) ON rows (kind, \(TableRows.expression(of: member)), id)")
+                sql: "CREATE INDEX rows_\(members.joined(separator: "_")) ON rows (kind, \(columns), id)")
         }
         try set("layout", settings.layout, in: database)
     }

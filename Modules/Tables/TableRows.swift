@@ -36,6 +36,16 @@ public struct TableRows {
             database.cachedStatement(sql: sql + " ORDER BY id LIMIT :count OFFSET :start"), arguments: arguments)
     }
 
+    /// Documents of one kind whose JSON fields have all these values, ascending by id.
+    public func documents(
+        _ kind: String, matching values: KeyValuePairs<String, String>, atMost count: Int
+    ) throws -> [String] {
+        let conditions = values.map { " AND \(Self.expression(of: $0.key)) = ?" }.joined()
+        return try String.fetchAll(
+            database.cachedStatement(sql: "SELECT document FROM rows WHERE kind = ?\(conditions) ORDER BY id LIMIT ?"),
+            arguments: StatementArguments([kind] + values.map(\.value)) + [count])
+    }
+
     /// Documents of one kind whose numeric field `member` is at most `limit`, smallest first.
     public func documents(
         _ kind: String, where member: String, upTo limit: Int64, atMost count: Int = .max

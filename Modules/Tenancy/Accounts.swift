@@ -14,7 +14,19 @@ public struct Account: Row {
     public var isPlatformAdmin = false
     public var isDisabled = false
     public var createdAt: Timestamp
+    /// When the holder proved that the address is theirs; nil while it is only a claim.
+    public var provedAt: Timestamp?
     public var id: String { email }
+
+    /// An address as people type it, trimmed and with its ASCII letters in lower case. Unicode's rules would turn
+    /// another address into this one, such as one with the Kelvin sign into one with a `k`.
+    public static func id(of email: String) -> String {
+        let trimmed = email.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed()
+        return trimmed.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
+    }
+
+    /// Whether a row that got `email` at `time` means this account, and not a deleted one with the same address.
+    public func isMeant(by email: String, at time: Timestamp) -> Bool { email == self.email && time >= createdAt }
 }
 
 /// A token that a program or browser presents instead of a password.
@@ -60,6 +72,7 @@ extension Draft {
             createdAt: now)
         if isFirst { put(Milestone(id: Milestone.firstAccount, reachedAt: now)) }
         put(account)
+        try holdRoles(of: email)
         return account
     }
 
@@ -87,10 +100,9 @@ extension Draft {
         delete(token)
     }
 
-    /// Trims and lowercases an email address, and throws if it is not valid.
+    /// The id of the account with this address. Throws if the address is not valid.
     static func normalized(email: String) throws -> String {
-        let trimmed = email.drop { $0.isWhitespace }.reversed().drop { $0.isWhitespace }.reversed()
-        let email = String(trimmed).lowercased()
+        let email = Account.id(of: email)
         let parts = email.split(separator: "@", omittingEmptySubsequences: false)
         let isAddress =
             parts.count == 2 && parts.allSatisfy { !$0.isEmpty } && email.utf8.count <= 254
@@ -109,7 +121,8 @@ extension Draft {
         if trimmed.isEmpty, !isOptional {
             throw TenancyRefusal.invalid(field: field, "is missing", validValue: example)
         }
-        guard trimmed.count <= countMax else {
+        // A character can have any number of combining marks, so the bytes need a limit of their own.
+        guard trimmed.count <= countMax, trimmed.utf8.count <= countMax * 8 else {
             throw TenancyRefusal.invalid(field: field, "has more than \(countMax) characters", validValue: example)
         }
         guard trimmed.unicodeScalars.allSatisfy({ $0.value >= 32 && $0.value != 127 }) else {

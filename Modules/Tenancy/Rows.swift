@@ -19,6 +19,27 @@ public protocol Rows {
 
     /// The rows of a type whose JSON field `member` equals `value`, sorted by id.
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R]
+
+    /// The first `count` rows of a type whose JSON fields have all these values, sorted by id.
+    ///
+    /// The cost depends on `count` alone if a subject asks for an index of these members, such as `"tenant,state"`.
+    func all<R: Row>(_ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int) throws -> [R]
+}
+
+extension Rows {
+    /// For rows without an index of several members.
+    public func all<R: Row>(
+        _ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int
+    ) throws -> [R] {
+        precondition(!values.isEmpty, "a look-up of \(R.kind) without a member")
+        let matches = try values.map { try all(type, where: $0.key, is: $0.value) }
+        let ids = matches.dropFirst().map { Set($0.map(\.id)) }
+        return Array(matches[0].filter { row in ids.allSatisfy { $0.contains(row.id) } }.prefix(count))
+    }
+
+    public func first<R: Row>(_ type: R.Type, matching values: KeyValuePairs<String, String>) throws -> R? {
+        try all(type, matching: values, atMost: 1).first
+    }
 }
 
 /// A snapshot of the rows plus the pending changes of one decision. `find` sees those changes.
@@ -52,6 +73,13 @@ public struct Draft<Base: Rows>: Rows {
     /// Reads the snapshot only, so the result does not reflect this draft's changes.
     public func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
         try base.all(type, where: member, is: value)
+    }
+
+    /// Reads the snapshot only.
+    public func all<R: Row>(
+        _ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int
+    ) throws -> [R] {
+        try base.all(type, matching: values, atMost: count)
     }
 }
 

@@ -56,6 +56,12 @@ package struct StoredRows: Rows {
         try rows.documents(R.kind, where: member, is: value).map { try Self.decode(type, $0) }
     }
 
+    package func all<R: Row>(
+        _ type: R.Type, matching values: KeyValuePairs<String, String>, atMost count: Int
+    ) throws -> [R] {
+        try rows.documents(R.kind, matching: values, atMost: count).map { try Self.decode(type, $0) }
+    }
+
     /// Rows of a type whose member has a number up to `limit`, the smallest first.
     package func all<R: Row>(_ type: R.Type, where member: String, upTo limit: Int64, atMost count: Int) throws -> [R] {
         try rows.documents(R.kind, where: member, upTo: limit, atMost: count).map { try Self.decode(type, $0) }
