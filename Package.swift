@@ -249,14 +249,16 @@ let apps: [Target] = [
         [
             "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "SchemaRegistry", "Transport", "HTTPCalls",
-            "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "ToolRecords", "ArgumentParser", "Yams",
+            "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "InputFiles", "ToolRecords", "ArgumentParser",
+            "Yams",
         ]),
     library(
         "Composition", in: "Apps", .off,
         [
-            "CShims", "Primitives", "Settings", "Transport", "Telemetry", "NodeRuntime", "ArgumentParser", "Logging",
-            "Yams",
+            "CShims", "Primitives", "Settings", "Transport", "Telemetry", "NodeRuntime", "InputFiles", "ArgumentParser",
+            "Logging", "Yams",
         ]),
+    library("InputFiles", in: "Apps", .off, ["Text", "Yams"]),
     library(
         "PortalProcess", in: "Apps", .off,
         [
@@ -381,8 +383,8 @@ let unitTests: [Target] = [
         "CLI",
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Usage", "SchemaRegistry",
-            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool", "TestNode",
-            "ToolRecords", "myelin",
+            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool",
+            "InputFiles", "TestNode", "ToolRecords", "myelin", "Yams",
         ]),
     tests("Simulation", ["Primitives", "SimulatedCluster"]),
 ]

@@ -2,7 +2,6 @@
 
 import Foundation
 package import Settings
-import Yams
 
 /// Gathers settings from a file, environment variables and the command line.
 package struct Configuration {
@@ -14,14 +13,19 @@ package struct Configuration {
         "MYELIN_MECHANISM", "MYELIN_CA", "MYELIN_CERTIFICATE", "MYELIN_PORTAL", "MYELIN_TOKEN",
     ]
 
+    /// The settings for which empty text is a choice that differs from the default: keep everything, listen everywhere.
+    private static let meaningfulWhenEmpty = ["log.cleanup.policy", "myelin.portal.host"]
+
     /// - Parameters:
     ///   - flags: Settings by name, as given on the command line.
     ///   - file: Path of a YAML file, if any.
     init(flags: [String: String], file: String?) throws {
         layers = SettingLayers()
         layers.flags = flags
-        layers.environment = ProcessInfo.processInfo.environment.filter { !Self.toolVariables.contains($0.key) }
-        layers.file = try file.map(Self.read) ?? [:]
+        layers.environment = ProcessInfo.processInfo.environment.filter {
+            !Self.toolVariables.contains($0.key) && !Self.isUnset(variable: $0.key, $0.value)
+        }
+        layers.file = try file.map { try SettingsFile(path: $0).values } ?? [:]
     }
 
     /// Whether a flag, the file or the environment gives the setting a value.
@@ -43,44 +47,9 @@ package struct Configuration {
     /// - Throws: `SettingError` for the first invalid value.
     package func settings() throws -> BrokerSettings { try BrokerSettings(layers) }
 
-    // MARK: File
-
-    /// Reads a YAML file; nested keys are joined with dots, so `log: {retention: {ms: 1}}` is `log.retention.ms: 1`.
-    private static func read(_ path: String) throws -> [String: String] {
-        let text: String
-        do {
-            text = try String(contentsOfFile: path, encoding: .utf8)
-        } catch {
-            throw UsageError("--config \(path): the file cannot be read")
-        }
-        let root: Yams.Node?
-        do {
-            root = try Yams.compose(yaml: text)
-        } catch {
-            // The parser's error spans several lines and marks the position with `^`. Ours must be one line.
-            let lines = "\(error)".split(whereSeparator: \.isNewline).filter { !$0.hasSuffix("^") }
-            throw UsageError("--config \(path): \(lines.joined(separator: " "))")
-        }
-        guard let root else { return [:] }
-        guard case .mapping(let mapping) = root else { throw UsageError("--config \(path): a mapping is expected") }
-        var entries: [String: String] = [:]
-        try flatten(mapping, prefix: "", into: &entries, path: path)
-        return entries
-    }
-
-    private static func flatten(
-        _ mapping: Yams.Node.Mapping, prefix: String, into entries: inout [String: String], path: String
-    ) throws {
-        for (key, value) in mapping {
-            guard let name = key.scalar?.string else { throw UsageError("--config \(path): a key is not a string") }
-            switch value {
-            case .mapping(let inner): try flatten(inner, prefix: prefix + name + ".", into: &entries, path: path)
-            case .sequence(let items):
-                entries[prefix + name] = items.compactMap { $0.scalar?.string }.joined(separator: ",")
-            case .scalar(let scalar): entries[prefix + name] = scalar.string
-            case .alias: throw UsageError("--config \(path): \(prefix + name) is an alias, write its value")
-            }
-        }
+    /// Whether an empty variable stands for no value, as the templates of charts and units leave them.
+    private static func isUnset(variable: String, _ value: String) -> Bool {
+        value.allSatisfy(\.isWhitespace) && !meaningfulWhenEmpty.map(BrokerSettings.variable).contains(variable)
     }
 }
 

@@ -99,12 +99,11 @@ package struct ProfileFile: Equatable, Sendable {
     package static func load(from path: String) throws -> ProfileFile {
         guard FileManager.default.fileExists(atPath: path) else { return ProfileFile() }
         do {
-            let text = try String(contentsOfFile: path, encoding: .utf8)
-            return text.allSatisfy(\.isWhitespace)
-                ? ProfileFile() : try YAMLDecoder().decode(ProfileFile.self, from: text)
+            let document = try TextFile(path: path).yaml()
+            return try document.map { try YAMLDecoder().decode(ProfileFile.self, from: $0) } ?? ProfileFile()
         } catch {
             throw Failure(
-                "\(path) cannot be read: \(reason(error))",
+                error is InputError ? "\(error)" : "\(path) cannot be read: \(reason(error))",
                 advice: ["Correct it, or move it away and add the profiles again."])
         }
     }

@@ -73,6 +73,7 @@ private func report(_ error: any Error, on console: Console) -> ExitStatus {
     case is CancellationError: return .interrupted
     case let error as RPCError where error.code == .cancelled && Task.isCancelled: return .interrupted
     case let error as RPCError: return report(Failure(error), on: console)
+    case let error as InputError: return report(Failure(error), on: console)
     case let failure as Failure:
         console.tell(failure.message, advice: failure.advice)
         return failure.status
@@ -91,6 +92,7 @@ extension OutputClosed: Quiet {}
 extension UnhealthyResult: Quiet {}
 extension ChangesFound: Quiet {}
 extension Failure: Quiet {}
+extension InputError: Quiet {}
 extension RPCError: Quiet {}
 extension CancellationError: Quiet {}
 

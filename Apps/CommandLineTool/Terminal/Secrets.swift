@@ -34,15 +34,19 @@ extension CommandEnvironment {
 
     /// The first line of a file; `-` is standard input.
     func readSecret(from path: String) throws -> String {
-        do {
-            let data = try (path == "-" ? input() : FileHandle(forReadingFrom: URL(filePath: path))).readToEnd()
-            let line = String(decoding: data ?? Data(), as: UTF8.self).prefix { !$0.isNewline }
-            guard !line.isEmpty else { throw Failure("its first line is empty") }
-            return String(line)
-        } catch {
-            let name = path == "-" ? "standard input" : path
-            throw Failure("no password can be read from \(name): \((error as? Failure)?.message ?? reason(error))")
+        let file: TextFile
+        do { file = try TextFile(path, in: self) } catch let failure as Failure {
+            throw Failure("no password can be read: \(failure.message)", advice: failure.advice)
         }
+        let line = file.text.prefix { !$0.isNewline }
+        guard let first = line.first, let last = line.last else {
+            throw Failure("no password can be read from \(file.name): its first line is empty")
+        }
+        // Blanks may be meant, so they stay. But an editor does not show them.
+        if first.isWhitespace || last.isWhitespace {
+            console.tell("\(file.name):1: the line begins or ends with a blank, which counts as part of the password")
+        }
+        return String(line)
     }
 }
 

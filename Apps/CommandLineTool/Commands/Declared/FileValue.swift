@@ -52,31 +52,15 @@ struct FileValue {
         }
     }
 
-    /// The keys and values of a mapping as written, including those merged in with `<<`.
+    /// The keys and values of a mapping as written.
     func pairs(_ name: String) throws -> [(key: String, value: FileValue)] {
         if isNull { return [] }
         guard case .mapping(let mapping) = node else {
             throw wrong("'\(name)' has to have lines of the form name: value")
         }
-        var pairs: [(key: String, value: FileValue)] = []
-        var inherited: [(key: String, value: FileValue)] = []
-        for (key, value) in mapping {
-            let value = FileValue(value, in: file, after: key)
-            let key = try FileValue(key, in: file).text("a name")
-            guard key != "<<" else {
-                inherited += try value.mergedMappings().flatMap { try $0.pairs(name) }
-                continue
-            }
-            guard !pairs.contains(where: { $0.key == key }) else { throw value.wrong("'\(key)' stands here twice") }
-            pairs.append((key, value))
+        return try mapping.map { key, value in
+            (try FileValue(key, in: file).text("a name"), FileValue(value, in: file, after: key))
         }
-        for pair in inherited where !pairs.contains(where: { $0.key == pair.key }) { pairs.append(pair) }
-        return pairs
-    }
-
-    private func mergedMappings() throws -> [FileValue] {
-        if case .sequence(let sequence) = node { return sequence.map { FileValue($0, in: file) } }
-        return [self]
     }
 
     /// The values of known fields. Their names may be written in other letter cases, and with hyphens: `cost-centre`.

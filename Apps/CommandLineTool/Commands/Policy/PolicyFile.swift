@@ -40,9 +40,10 @@ struct PolicyFile: Decodable {
         }
     }
 
-    static func load(from path: String) throws -> [Admin.TopicPolicy] {
+    static func load(from path: String, in context: CommandEnvironment) throws -> [Admin.TopicPolicy] {
+        let document = try TextFile(path, in: context).yaml()
         do {
-            return try YAMLDecoder().decode(Self.self, from: String(contentsOfFile: path, encoding: .utf8)).policies
+            return try YAMLDecoder().decode(Self.self, from: document ?? Node.mapping([:])).policies
         } catch {
             throw Failure.usage(
                 "\(path) cannot be read: \(reason(error))",

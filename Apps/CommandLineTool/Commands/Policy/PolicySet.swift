@@ -28,8 +28,8 @@ struct PolicyOptions: ParsableArguments {
         if rules.isEmpty { throw ValidationError("Say what topics must be like: partitions=1..12") }
     }
 
-    func policies() throws -> [Admin.TopicPolicy] {
-        if let file { return try PolicyFile.load(from: file) }
+    func policies(in context: CommandEnvironment) throws -> [Admin.TopicPolicy] {
+        if let file { return try PolicyFile.load(from: file, in: context) }
         return [
             .with {
                 ($0.name, $0.topics) = (name ?? "", topics ?? "")
@@ -61,7 +61,7 @@ struct PolicySet: ParsableCommand, NodeCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let policies = try options.policies()
+        let policies = try options.policies(in: context)
         try await node.client.alterPolicies(setting: policies, validateOnly: validateOnly)
         try context.show(PolicyChangeReport(set: policies, validateOnly: validateOnly), as: outputOptions.output)
         let brokenCount = try await node.client.testPolicies(policies).violationCount

@@ -47,7 +47,7 @@ struct PolicyTest: ParsableCommand, NodeCommand {
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let planned = try file.map { try PolicyFile.load(from: $0) } ?? []
+        let planned = try file.map { try PolicyFile.load(from: $0, in: context) } ?? []
         let topic = topic.map { name in
             Admin.NewTopic.with {
                 ($0.name, $0.partitionCount, $0.replicationFactor) = (name, partitions ?? 0, replicationFactor ?? 0)

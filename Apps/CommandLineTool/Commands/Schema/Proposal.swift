@@ -5,7 +5,6 @@ import Primitives
 import RegistryClient
 import SchemaRegistry
 import Text
-import Yams
 
 /// What is registered together with a schema's text.
 struct ContractOptions: ParsableArguments {
@@ -120,12 +119,12 @@ struct Proposal {
         let file = try TextFile(path, in: context)
         do {
             let json =
-                try (try? JSONValue(parsing: file.text)) ?? Yams.compose(yaml: file.text).map(JSONValue.init(yaml:))
+                try (try? JSONValue(parsing: file.text)) ?? file.yaml().map(JSONValue.init(yaml:))
             if case .object(let found)? = json, let stranger = found.first(where: { !members.contains($0.name) }) {
                 throw ParseError("'\(stranger.name)' is none of \(members.joined(separator: ", ")).")
             }
             return try make(json ?? .null)
-        } catch {
+        } catch let error where !(error is InputError) {
             throw Failure.usage("\(file.name) cannot be read: \(reason(error))")
         }
     }

@@ -5,7 +5,6 @@ import Primitives
 import RegistryClient
 import SchemaRegistry
 import Text
-import Yams
 
 struct SchemaImport: ParsableCommand, RegistryCommand {
     static let configuration = CommandConfiguration(
@@ -73,11 +72,11 @@ struct SchemaImport: ParsableCommand, RegistryCommand {
         let file = try TextFile(source, in: context)
         do {
             let isYAML = file.text.drop { $0.isWhitespace || $0 == "-" }.hasPrefix("schemas:")
-            guard isYAML, let node = try Yams.compose(yaml: file.text) else {
+            guard isYAML, let node = try file.yaml() else {
                 return try RegistryDump(parsing: file.text)
             }
             return try RegistryDump(JSONValue(yaml: node))
-        } catch {
+        } catch let error where !(error is InputError) {
             throw Failure.usage("\(file.name) is not a valid dump of a registry: \(reason(error))")
         }
     }

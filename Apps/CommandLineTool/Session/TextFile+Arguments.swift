@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Commands of every kind read files, so all files of the tool see that module.
+@_exported public import InputFiles
+
+extension TextFile {
+    /// Reads a file that the command line names.
+    ///
+    /// - Parameter path: `-` is standard input.
+    init(_ path: String, in context: CommandEnvironment) throws {
+        do {
+            if path == "-" {
+                try self.init(reading: context.input(), named: "standard input")
+            } else {
+                try self.init(path: path)
+            }
+        } catch { throw Failure(error) }
+    }
+}
+
+extension Failure {
+    init(_ error: InputError) { self = .usage("\(error)", advice: error.advice) }
+}

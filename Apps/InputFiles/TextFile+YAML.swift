@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Yams
+
+extension TextFile {
+    /// The file's YAML documents, as trees without aliases and merge keys. All keys are scalars, and none repeats.
+    package func yamlDocuments() throws(InputError) -> [Node] {
+        var resolver = AliasResolver(file: name)
+        var documents: [Node] = []
+        do {
+            // No tags are needed, and the default resolver tries several regular expressions on every key.
+            let parser = try Parser(yaml: AliasResolver.hidingAliases(in: text), resolver: .basic)
+            // Nodes refer weakly to their anchors, which the parser holds.
+            try withExtendedLifetime(parser) {
+                while let root = try parser.nextRoot() { documents.append(try resolver.resolve(root)) }
+            }
+        } catch { throw (error as? InputError) ?? fault(error) }
+        return documents
+    }
+
+    /// The only document of the file that is not empty; nil if there is none.
+    package func yaml() throws(InputError) -> Node? {
+        let documents = try yamlDocuments().filter { $0.null == nil }
+        guard documents.count <= 1 else {
+            throw InputError("a second YAML document begins here", in: name, line: documents[1].mark?.line)
+        }
+        return documents.first
+    }
+
+    private func fault(_ error: any Error) -> InputError {
+        switch error as? YamlError {
+        case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _),
+            .composer(_, let problem, let mark, _):
+            // The parser's own limit is far above ours, and its message names a function of C.
+            guard !problem.hasPrefix("Maximum nesting") else {
+                return InputError(AliasResolver.tooDeep, in: name, line: mark.line)
+            }
+            return InputError(
+                "this is not valid YAML: \(problem)", in: name, line: mark.line,
+                advice: ["Indent with spaces, no tabs, and put texts with ': ' or '#' between quotes."])
+        case .duplicatedKeysInMapping(let keys, let context):
+            let names = AliasResolver.restoring(keys.joined(separator: "', '"))
+            return InputError("'\(names)' stands here twice", in: name, line: context.mark.line)
+        case .reader(let problem, let offset, _, let yaml):
+            let line = offset.map { yaml.utf8.prefix($0).count { $0 == UInt8(ascii: "\n") } + 1 }
+            return InputError("this is not valid YAML: \(problem)", in: name, line: line ?? 1)
+        default: return InputError("is not valid YAML: \(error)", in: name)
+        }
+    }
+}

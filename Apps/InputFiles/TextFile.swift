@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Foundation
+import Text
+
+/// The text of a file, the same however it was saved.
+package struct TextFile {
+    /// Has room for the dump of a large registry, and ends the reading of a device that never ends.
+    private static let byteCountMax = 256 << 20
+
+    /// The path, or `standard input`.
+    package let name: String
+    package let text: String
+
+    /// - Parameter path: May be what a shell gives for `<(…)`, which is no plain file.
+    package init(path: String) throws(InputError) {
+        let handle: FileHandle
+        do { handle = try FileHandle(forReadingFrom: URL(filePath: path)) } catch { throw Self.fault(error, in: path) }
+        try self.init(reading: handle, named: path)
+    }
+
+    package init(reading handle: FileHandle, named name: String) throws(InputError) {
+        var bytes: [UInt8] = []
+        do {
+            while bytes.count <= Self.byteCountMax, let part = try handle.read(upToCount: 1 << 20), !part.isEmpty {
+                bytes += part
+            }
+        } catch { throw Self.fault(error, in: name) }
+        guard bytes.count <= Self.byteCountMax else {
+            throw InputError("has more than \(Self.byteCountMax >> 20) MiB", in: name)
+        }
+        self.name = name
+        do { text = try SavedText.decode(bytes) } catch {
+            let line = Int(error.path.filter(\.isNumber))
+            throw InputError(error.message, in: name, line: line, advice: ["Save the file as UTF-8."])
+        }
+    }
+
+    private static func fault(_ error: any Error, in name: String) -> InputError {
+        let cause = (error as? CocoaError)?.userInfo[NSUnderlyingErrorKey] as? NSError
+        let text = cause.map { String(cString: strerror(Int32($0.code))) } ?? error.localizedDescription
+        return InputError("cannot be read: \(text)", in: name)
+    }
+}
