@@ -76,8 +76,14 @@ public final class RPCCall: @unchecked Sendable {
     ///
     /// - Parameter milliseconds: How long the login lasts; nil means forever. After that the connection closes and the
     ///   caller must log in again.
+    public func loggedIn(as client: ClientIdentity, forMilliseconds milliseconds: Int64?) {
+        server?.loggedIn(as: client, forMilliseconds: milliseconds)
+    }
+
     public func loggedIn(as user: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
-        server?.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
+        var client = client
+        (client.principal, client.proof) = (user, .sasl(mechanism))
+        loggedIn(as: client, forMilliseconds: milliseconds)
     }
 
     /// Sets the observer of the call's events, which runs on `loop`. The handler must set it before it returns.

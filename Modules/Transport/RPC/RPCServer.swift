@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import ClusterSecurity
+public import ClusterSecurity
 internal import NIOCore
 internal import NIOPosix
 internal import Primitives
@@ -70,6 +70,13 @@ public final class RPCServer: Sendable {
 
     /// Connections open now. Callable from anywhere.
     public var connectionCount: Int { ledger.openCount }
+
+    /// Tells the callers on the loop with this index whose login has ended to leave. Call it on that loop.
+    public func dismissCallers(onLoop index: Int, where hasEnded: (ClientIdentity) -> Bool) {
+        for server in connections.links(onLoop: index) where hasEnded(server.client) {
+            server.leave(reason: "the login has ended")
+        }
+    }
 
     /// Stops accepting, tells callers to go elsewhere, waits for open calls, and closes the connections that are left
     /// after `milliseconds`. Returns when no connection is open.
@@ -176,6 +183,8 @@ final class RPCServerConnections: Sendable {
         try pipeline.addHandler(link)
         link.armTimer()
     }
+
+    func links(onLoop index: Int) -> [RPCServerLink] { Array(links[index].all.values) }
 
     /// Runs `body` for every connection, each on its loop.
     func forEach(_ body: @escaping @Sendable (RPCServerLink) -> Void) {

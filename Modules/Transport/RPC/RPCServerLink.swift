@@ -14,7 +14,7 @@ final class RPCServerLink: RPCLinkOwner {
     weak var link: RPCLink?
     private var calls: [StreamID: RPCCall] = [:]
     /// The caller's identity, as far as it is authenticated.
-    private var client: ClientIdentity
+    private(set) var client: ClientIdentity
     /// The login that is under way.
     var exchange: SaslServer?
     /// Ends the connection of a caller that does not log in, or whose login has expired.
@@ -62,8 +62,8 @@ final class RPCServerLink: RPCLinkOwner {
         }
     }
 
-    func loggedIn(as user: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
-        (client.principal, client.proof) = (user, .sasl(mechanism))
+    func loggedIn(as client: ClientIdentity, forMilliseconds milliseconds: Int64?) {
+        self.client = client
         link?.command { $0.isPeerProved = true }
         loginTimer?.cancel()
         loginTimer = milliseconds.flatMap { milliseconds in
