@@ -26,7 +26,8 @@ int myelin_tls_print_name(BIO *target, const X509_NAME *name) {
 static int pardon(int is_valid, X509_STORE_CTX *check) {
     if (is_valid) return 1;
     int error = X509_STORE_CTX_get_error(check);
-    if (error != X509_V_ERR_UNABLE_TO_GET_CRL && error != X509_V_ERR_CRL_HAS_EXPIRED) return 0;
+    int is_untimely = error == X509_V_ERR_CRL_HAS_EXPIRED || error == X509_V_ERR_CRL_NOT_YET_VALID;
+    if (error != X509_V_ERR_UNABLE_TO_GET_CRL && !is_untimely) return 0;
     X509_STORE_CTX_set_error(check, X509_V_OK);
     return 1;
 }
@@ -34,4 +35,24 @@ static int pardon(int is_valid, X509_STORE_CTX *check) {
 void myelin_tls_check_revocation(X509_STORE *store) {
     X509_STORE_set_flags(store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
     X509_STORE_set_verify_cb(store, pardon);
+}
+
+static int has_issuer(X509 *certificate, STACK_OF(X509_OBJECT) *objects) {
+    for (int index = 0; index < sk_X509_OBJECT_num(objects); index++) {
+        X509 *issuer = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(objects, index));
+        if (issuer != NULL && X509_check_issued(issuer, certificate) == X509_V_OK) return 1;
+    }
+    return 0;
+}
+
+int myelin_tls_trust_intermediates(X509_STORE *store) {
+    STACK_OF(X509_OBJECT) *objects = X509_STORE_get0_objects(store);
+    for (int index = 0; index < sk_X509_OBJECT_num(objects); index++) {
+        X509 *authority = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(objects, index));
+        if (authority == NULL || !X509_check_ca(authority)) continue;
+        // A certificate that comes with trust settings of its own keeps them.
+        if (X509_trusted(authority) || has_issuer(authority, objects)) continue;
+        if (!X509_add1_trust_object(authority, OBJ_nid2obj(NID_anyExtendedKeyUsage))) return 0;
+    }
+    return 1;
 }

@@ -20,9 +20,9 @@ package enum OpenSSLText {
     }
 
     /// Lends `body` a `BIO` from which it can read `text`.
-    static func read<Result>(
-        _ text: String, _ body: (OpaquePointer) throws(CertificateFault) -> Result
-    ) throws(CertificateFault) -> Result {
+    package static func read<Result, Fault>(
+        _ text: String, _ body: (OpaquePointer) throws(Fault) -> Result
+    ) throws(Fault) -> Result {
         guard let source = unsafe BIO_new(BIO_s_mem()) else { preconditionFailure("OpenSSL has no memory") }
         defer { unsafe BIO_free(source) }
         defer { ERR_clear_error() }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import CCurl
+internal import Primitives
 public import Transport
 
 /// An HTTP/1.1 client with size and time limits. It does not follow redirects.
@@ -30,19 +31,16 @@ public struct HTTPClient: Sendable {
     public func send(
         _ method: String, _ location: HTTPLocation, headers: [String: String] = [:], body: [UInt8] = []
     ) async throws -> HTTPResponse {
-        let transfer = Transfer(
-            to: location.server, milliseconds: milliseconds, bodyByteCountMax: bodyByteCountMax, allows: allows)
-        transfer.set(CURLOPT_URL, location.description)
-        transfer.set(CURLOPT_PROTOCOLS_STR, "http,https")
-        transfer.set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1)
-        transfer.set(CURLOPT_PATH_AS_IS, 1)
-        transfer.set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
-        transfer.set(CURLOPT_CUSTOMREQUEST, method)
-        transfer.set(CURLOPT_HTTPHEADER, try Self.lines(of: headers))
-        if method == "HEAD" { transfer.set(CURLOPT_NOBODY, 1) }
-        if !body.isEmpty || ["POST", "PUT", "PATCH"].contains(method) { transfer.setBody(body) }
-        if location.usesTLS { try transfer.secure(with: tls?.settings ?? TLSSettings()) }
-        return HTTPResponse(try await TransferLoop.shared.run(transfer))
+        HTTPResponse(try await TransferLoop.shared.run(transfer(method, location, headers, body)))
+    }
+
+    /// Like `send`, for a caller that needs only the status. A body that is too long or breaks off is no failure.
+    public func status(
+        of method: String, _ location: HTTPLocation, headers: [String: String] = [:], body: [UInt8] = []
+    ) async throws -> Int {
+        let transfer = try transfer(method, location, headers, body)
+        transfer.needsBody = false
+        return try await TransferLoop.shared.run(transfer).status
     }
 
     /// Returns the body of a GET response, and throws unless its status is 200.
@@ -50,6 +48,26 @@ public struct HTTPClient: Sendable {
         let answer = try await send("GET", location, headers: ["accept": "application/json"])
         guard answer.status == 200 else { throw HTTPClientFault.status(answer.status) }
         return answer.body
+    }
+
+    private func transfer(
+        _ method: String, _ location: HTTPLocation, _ headers: [String: String], _ body: [UInt8]
+    ) throws -> Transfer {
+        let transfer = Transfer(
+            to: location.server, milliseconds: milliseconds, bodyByteCountMax: bodyByteCountMax, allows: allows)
+        transfer.set(CURLOPT_URL, location.description)
+        transfer.set(CURLOPT_PROTOCOLS_STR, "http,https")
+        transfer.set(CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1)
+        // Web application firewalls refuse a request that does not name its program.
+        transfer.set(CURLOPT_USERAGENT, "Myelin/\(releaseVersion)")
+        transfer.set(CURLOPT_PATH_AS_IS, 1)
+        transfer.set(CURLOPT_SUPPRESS_CONNECT_HEADERS, 1)
+        transfer.set(CURLOPT_CUSTOMREQUEST, method)
+        transfer.set(CURLOPT_HTTPHEADER, try Self.lines(of: headers))
+        if method == "HEAD" { transfer.set(CURLOPT_NOBODY, 1) }
+        if !body.isEmpty || ["POST", "PUT", "PATCH"].contains(method) { transfer.setBody(body) }
+        if location.usesTLS { try transfer.secure(with: tls?.settings ?? TLSSettings()) }
+        return transfer
     }
 
     /// The headers in libcurl's notation, in which `name;` sends an empty value and `name:` suppresses a header that

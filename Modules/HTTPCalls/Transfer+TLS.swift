@@ -7,8 +7,8 @@ internal import Primitives
 internal import Transport
 
 extension Transfer {
-    /// Gives the transfer the authorities, the certificate and the cipher suites of `settings`. libcurl reads the files
-    /// for each new connection, and reuses a connection only for a transfer that names the same files.
+    /// Gives the transfer the authorities, the certificate and the cipher suites of `settings`. libcurl reuses a
+    /// connection only for a transfer with the same certificates.
     func secure(with settings: TLSSettings) throws(TLSFault) {
         let suites = try TLSCipherSuites(settings)
         let least = suites.versionMin == TLS1_3_VERSION ? CURL_SSLVERSION_TLSv1_3 : CURL_SSLVERSION_TLSv1_2
@@ -16,16 +16,16 @@ extension Transfer {
         set(CURLOPT_SSLVERSION, least | most)
         set(CURLOPT_TLS13_CIPHERS, suites.current)
         set(CURLOPT_SSL_CIPHER_LIST, suites.older)
-        // As on Myelin's other connections, a chain must end at a root, and each connection verifies it anew.
-        set(CURLOPT_SSL_OPTIONS, Int(CURLSSLOPT_NO_PARTIALCHAIN))
+        // As on Myelin's other connections, each one verifies the chain anew.
         set(CURLOPT_SSL_SESSIONID_CACHE, 0)
         set(CURLOPT_CA_CACHE_TIMEOUT, 0)
-        let authorities = settings.trustPath.map { (file: $0, folder: nil) } ?? Self.systemAuthorities
+        let authorities = settings.trustPath == nil ? Self.systemAuthorities : (file: nil, folder: nil)
         set(CURLOPT_CAINFO, authorities.file)
         set(CURLOPT_CAPATH, authorities.folder)
         set(CURLOPT_CRLFILE, settings.revocationPath)
-        set(CURLOPT_SSLCERT, settings.certificatePath)
-        set(CURLOPT_SSLKEY, settings.keyPath)
+        if let path = settings.trustPath { setBlob(CURLOPT_CAINFO_BLOB, try PEMFile.read(path)) }
+        if let path = settings.certificatePath { setBlob(CURLOPT_SSLCERT_BLOB, try PEMFile.read(path)) }
+        if let path = settings.keyPath { setBlob(CURLOPT_SSLKEY_BLOB, try PEMFile.read(path)) }
         // Without any password OpenSSL would ask for one at the terminal.
         set(CURLOPT_KEYPASSWD, settings.keyPassword ?? "")
     }

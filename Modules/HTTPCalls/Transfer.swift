@@ -25,6 +25,8 @@ internal import Transport
     let handle: UnsafeMutableRawPointer
     let server: NetworkAddress
     let isCancelled = Atomic(false)
+    /// If not, a transfer has succeeded once its final status has arrived.
+    var needsBody = true
     private let milliseconds: Int64
     private let bodyByteCountMax: Int
     private let allows: (@Sendable (_ address: String) -> Bool)?
@@ -87,6 +89,14 @@ internal import Transport
         for line in lines { unsafe list = curl_slist_append(list, line) }
         unsafe lists.append(list)
         unsafe expect(myelin_curl_set_pointer(handle, option, list))
+    }
+
+    func setBlob(_ option: CURLoption, _ text: String) {
+        unsafe text.withCString { bytes in
+            var blob = unsafe curl_blob(
+                data: UnsafeMutableRawPointer(mutating: bytes), len: text.utf8.count, flags: UInt32(CURL_BLOB_COPY))
+            unsafe expect(myelin_curl_set_pointer(handle, option, &blob))
+        }
     }
 
     func setBody(_ body: [UInt8]) {
@@ -155,13 +165,13 @@ internal import Transport
 
     /// The answer of a transfer that libcurl has ended with `code`.
     func answer(after code: CURLcode) throws -> Answer {
+        answer.status = unsafe myelin_curl_get_number(handle, CURLINFO_RESPONSE_CODE)
+        if !needsBody, answer.status >= 200 { return answer }
         if let fault { throw fault }
         let text = unsafe String(cString: errorText.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(errorText))
         if let fault = tlsFault(code, text) { throw fault }
         switch code {
-        case CURLE_OK:
-            answer.status = unsafe myelin_curl_get_number(handle, CURLINFO_RESPONSE_CODE)
-            return answer
+        case CURLE_OK: return answer
         case CURLE_COULDNT_CONNECT where hasAllowedAddress == false: throw HTTPClientFault.forbiddenAddress
         case CURLE_OPERATION_TIMEDOUT where isConnected: throw HTTPClientFault.tooSlow(milliseconds: milliseconds)
         case CURLE_GOT_NOTHING, CURLE_PARTIAL_FILE: throw HTTPClientFault.cutShort

@@ -2,24 +2,34 @@
 
 import Foundation
 import HTTPCalls
+import Primitives
 import Testing
 import Transport
 
 @Suite("connections of the HTTP client", .timeLimit(.minutes(1)))
 struct HTTPConnectionTests {
-    @Test("a request has the caller's headers and none of libcurl's, also with a large body or none")
+    @Test("a request has the caller's headers, Myelin's name and none of libcurl's, also with a large body or none")
     func requests() async throws {
         let server = ScriptedServer()
         defer { server.stop() }
         _ = try await HTTPClient().send("POST", server.location("/a/../b"), headers: ["x-empty": ""])
         _ = try await HTTPClient().send("DELETE", server.location())
         _ = try await HTTPClient().send("PUT", server.location(), body: Array(repeating: 0, count: 2 << 20))
-        let host = "Host: 127.0.0.1:\(server.port)\r\n"
+        let host = "Host: 127.0.0.1:\(server.port)\r\nUser-Agent: Myelin/\(releaseVersion)\r\n"
         #expect(
             server.heads == [
                 "POST /a/../b HTTP/1.1\r\n\(host)x-empty:\r\nContent-Length: 0\r\n\r\n",
                 "DELETE / HTTP/1.1\r\n\(host)\r\n", "PUT / HTTP/1.1\r\n\(host)Content-Length: 2097152\r\n\r\n",
             ])
+    }
+
+    @Test("a status counts, whether its body is too long or breaks off", arguments: [4, 9])
+    func statuses(length: Int) async throws {
+        let server = ScriptedServer(answer: "HTTP/1.1 202 OK\r\ncontent-length: \(length)\r\n\r\nfine", hangsUp: true)
+        defer { server.stop() }
+        var client = HTTPClient()
+        client.bodyByteCountMax = length - 1
+        #expect(try await client.status(of: "POST", server.location()) == 202)
     }
 
     @Test("a line break in a header is refused before anything is sent", arguments: ["a\r\nx-more: b", "a\n", "a\0b"])
@@ -118,6 +128,14 @@ struct HTTPConnectionTests {
             guarded.allows = { _ in true }
             _ = try await guarded.read(disguised)
             #expect(proxy.heads.count == 1 && server.heads.count == 3)
+            // Some providers build their issuer from Host, which must therefore lack the scheme's own port.
+            _ = try await HTTPClient().read(try #require(HTTPLocation("http://provider.invalid/keys")))
+            #expect(proxy.heads.last?.contains("\r\nHost: provider.invalid\r\n") == true)
+            let refusing = ScriptedServer(answer: "HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\n\r\n")
+            setenv("https_proxy", "http://127.0.0.1:\(refusing.port)", 1)
+            let secure = try #require(HTTPLocation("https://provider.invalid/keys"))
+            await #expect(throws: ConnectFault.self) { try await HTTPClient().status(of: "GET", secure) }
+            #expect(refusing.heads.first?.hasPrefix("CONNECT provider.invalid:443 ") == true)
         }
     }
 }

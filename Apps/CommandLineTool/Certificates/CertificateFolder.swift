@@ -3,6 +3,7 @@
 import Certificates
 import Foundation
 import Primitives
+import Text
 
 /// A folder with an authority and the certificates that it issued: `ca.pem`, `ca.key`, `ca.crl`, and `NAME.pem` for
 /// each holder.
@@ -24,10 +25,14 @@ struct CertificateFolder {
             .map { String($0.dropLast(4)) }.sorted()
     }
 
+    private static func pem(at path: String) throws -> String {
+        SavedText.decodeASCII([UInt8](try Data(contentsOf: URL(filePath: path))))
+    }
+
     /// The certificates in a file: first that of the holder, then those above it.
     static func certificates(at path: String) throws -> [Certificate] {
         do {
-            let certificates = try Certificate.all(in: String(contentsOfFile: path, encoding: .utf8))
+            let certificates = try Certificate.all(in: pem(at: path))
             guard !certificates.isEmpty else { throw Failure("it holds no certificate") }
             return certificates
         } catch {
@@ -71,7 +76,7 @@ struct CertificateFolder {
                 advice: ["Make an authority: myelin certs init --dir \(self.path)", "Or name its folder: --dir"])
         }
         do {
-            let key = try PrivateKey(pem: String(contentsOfFile: keyPath, encoding: .utf8))
+            let key = try PrivateKey(pem: Self.pem(at: keyPath))
             let certificates = try Self.certificates(at: certificatePath)
             guard key.belongs(to: certificates[0]) else {
                 throw Failure("\(keyPath) is not the key of \(certificatePath)")
@@ -93,14 +98,14 @@ struct CertificateFolder {
     func revocations() throws -> RevocationList {
         guard FileManager.default.fileExists(atPath: revocationPath) else { return RevocationList() }
         do {
-            return try RevocationList(pem: String(contentsOfFile: revocationPath, encoding: .utf8))
+            return try RevocationList(pem: Self.pem(at: revocationPath))
         } catch {
             throw Failure("\(revocationPath) cannot be read: \(reason(error))")
         }
     }
 
     func save(_ revocations: RevocationList, signedBy authority: CertificateAuthority, at now: Date) throws {
-        let pem = try revocations.pem(signedBy: authority.certificate, key: authority.key, at: now.timestamp)
+        let pem = try revocations.pem(signedBy: authority.certificate, key: authority.key, at: now.beforeSlowClocks)
         try WholeFile.write(pem, to: revocationPath, mode: 0o644)
     }
 }

@@ -24,6 +24,18 @@ typedef struct {
 /// weak, and so is session resumption, which would keep accepting a revoked certificate. Returns null if out of memory.
 SSL_CTX *myelin_tls_context_new(int version_min, int version_max);
 
+/// Makes the certificates in `pem` those of `context`, its own first. Returns 0 if there is none, or a damaged one.
+int myelin_tls_use_chain(SSL_CTX *context, BIO *pem);
+
+/// Gives `context` the key in `pem`. Returns 0 if `password` opens none, and -1 if it is not that of the certificate.
+int myelin_tls_use_key(SSL_CTX *context, BIO *pem, const char *password);
+
+/// Makes `context` trust the authorities in `pem`. Returns 0 if there is none, or a damaged one.
+int myelin_tls_trust(SSL_CTX *context, BIO *pem);
+
+/// Adds the revocation lists in `pem` to `store`. Returns 0 if there is none, or a damaged one.
+int myelin_tls_add_revocations(X509_STORE *store, BIO *pem);
+
 /// Makes `session` read from and write to `memory`, which must outlive it. Returns 0 if out of memory.
 int myelin_tls_attach(SSL *session, myelin_tls_memory *memory);
 
@@ -34,7 +46,12 @@ int myelin_tls_set_server_name(SSL *session, const char *name);
 int myelin_tls_print_name(BIO *target, const X509_NAME *name);
 
 /// Enables checks against the revocation lists of `store`. An authority without a list is treated as having revoked
-/// nothing, and an expired list still applies. Otherwise a list that was not renewed would lock out every peer.
+/// nothing, and a list applies whatever its dates. Otherwise a list that was not renewed, or that was made on a machine
+/// whose clock is ahead, would lock out every peer.
 void myelin_tls_check_revocation(X509_STORE *store);
+
+/// Lets chains end at an intermediate authority of `store` whose issuer is not in it. X509_V_FLAG_PARTIAL_CHAIN would
+/// end them there even if it is, and the issuer could no longer revoke the intermediate. Returns 0 if out of memory.
+int myelin_tls_trust_intermediates(X509_STORE *store);
 
 #endif

@@ -15,7 +15,7 @@ public final class TLSContext: Sendable {
     public enum Event: Sendable {
         /// The files have changed and are used from now on.
         case renewed(PeerCertificate?)
-        /// The files have changed but are unusable, so their previous contents stay in use.
+        /// The files have changed but are unusable, so their previous contents stay in use until that ends.
         case notRenewed(TLSFault)
         /// A peer was refused, or broke its connection.
         case refused(host: String, TLSFault)
@@ -31,7 +31,10 @@ public final class TLSContext: Sendable {
 
     private struct State {
         var files: TLSFiles
+        /// The stamps that the files had when `files` was read.
         var stamps: [FileStamp?]
+        /// The last reported reason for not using newer files.
+        var refusal: (stamps: [FileStamp?], fault: TLSFault)?
         var connections: [ObjectIdentifier: @Sendable (Change) -> Void] = [:]
         var watcher: Task<Void, Never>?
     }
@@ -65,19 +68,20 @@ public final class TLSContext: Sendable {
         TLSSession(files, role: role, clientCertificates: settings.clientCertificates)
     }
 
-    /// Reads the files again when they have changed.
+    /// Reads the files again while they differ from those in use. Unusable files can become usable without a change:
+    /// a certificate's validity begins, or an operator corrects a file's mode.
     package func look() {
         // Take the stamps first, so that a file that changes while it is read is read again next time.
         let stamps = settings.stamps
         guard state.withLock({ $0.stamps != stamps }) else { return }
         do throws(TLSFault) {
             let files = try TLSFiles(reading: settings)
-            state.withLock { ($0.files, $0.stamps) = (files, stamps) }
+            state.withLock { ($0.files, $0.stamps, $0.refusal) = (files, stamps, nil) }
             report(.renewed(files.certificate))
             tell(.renewed)
         } catch {
-            state.withLock { $0.stamps = stamps }
-            report(.notRenewed(error))
+            let reported = state.withLock { exchange(&$0.refusal, with: (stamps, error)) }
+            if reported?.stamps != stamps || reported?.fault != error { report(.notRenewed(error)) }
         }
     }
 

@@ -3,10 +3,6 @@
 internal import COpenSSL
 internal import Certificates
 
-#if canImport(Glibc)
-    import Glibc
-#endif
-
 /// The loaded contents of the files that `TLSSettings` names, ready for handshakes.
 @safe final class TLSFiles: @unchecked Sendable {
     // Proof of @unchecked: nothing changes after init, and OpenSSL counts the sessions of a context atomically.
@@ -34,19 +30,13 @@ internal import Certificates
     deinit { unsafe SSL_CTX_free(context) }
 
     private func prove(by path: String, keyPath: String, _ settings: TLSSettings) throws(TLSFault) {
-        try Self.checkReadable(path)
-        try Self.checkReadable(keyPath)
-        defer { ERR_clear_error() }
-        guard unsafe SSL_CTX_use_certificate_chain_file(context, path) == 1 else { throw .noCertificate(path: path) }
-        // Without any password OpenSSL would ask for one at the terminal.
-        let hasKey = unsafe (settings.keyPassword ?? "").withCString { password in
-            unsafe SSL_CTX_set_default_passwd_cb_userdata(context, UnsafeMutableRawPointer(mutating: password))
-            defer { unsafe SSL_CTX_set_default_passwd_cb_userdata(context, nil) }
-            return unsafe SSL_CTX_use_PrivateKey_file(context, keyPath, SSL_FILETYPE_PEM) == 1
+        guard unsafe try Self.load(path, { unsafe myelin_tls_use_chain(context, $0) }) == 1 else {
+            throw .noCertificate(path: path)
         }
-        if !hasKey, ERR_GET_REASON(ERR_peek_error()) != X509_R_KEY_VALUES_MISMATCH { throw .noKey(path: keyPath) }
-        guard hasKey, unsafe SSL_CTX_check_private_key(context) == 1 else {
-            throw .keyOfAnother(keyPath: keyPath, certificatePath: path)
+        switch unsafe try Self.load(keyPath, { unsafe myelin_tls_use_key(context, $0, settings.keyPassword ?? "") }) {
+        case 0: throw .noKey(path: keyPath)
+        case -1: throw .keyOfAnother(keyPath: keyPath, certificatePath: path)
+        default: break
         }
         guard let own = unsafe SSL_CTX_get0_certificate(context) else { throw .noCertificate(path: path) }
         certificate = unsafe PeerCertificate(Certificate(sharing: own))
@@ -66,18 +56,16 @@ internal import Certificates
             unsafe SSL_CTX_set_default_verify_paths(context)
             return
         }
-        try Self.checkReadable(path)
-        guard unsafe SSL_CTX_load_verify_locations(context, path, nil) == 1 else { throw .noCertificate(path: path) }
-        // Java clients choose their certificate by the authorities that the server names.
-        unsafe SSL_CTX_set_client_CA_list(context, SSL_load_client_CA_file(path))
+        guard unsafe try Self.load(path, { unsafe myelin_tls_trust(context, $0) }) == 1 else {
+            throw .noCertificate(path: path)
+        }
+        let isTrusted = unsafe myelin_tls_trust_intermediates(SSL_CTX_get_cert_store(context)) == 1
+        precondition(isTrusted, "OpenSSL has no memory")
     }
 
     private func revoke(_ path: String) throws(TLSFault) {
-        try Self.checkReadable(path)
-        defer { ERR_clear_error() }
         let store = unsafe SSL_CTX_get_cert_store(context)
-        let lookup = unsafe X509_STORE_add_lookup(store, X509_LOOKUP_file())
-        guard unsafe X509_load_crl_file(lookup, path, X509_FILETYPE_PEM) > 0 else {
+        guard unsafe try Self.load(path, { unsafe myelin_tls_add_revocations(store, $0) }) == 1 else {
             throw .noRevocationList(path: path)
         }
         unsafe myelin_tls_check_revocation(store)
@@ -96,9 +84,9 @@ internal import Certificates
         }
     }
 
-    private static func checkReadable(_ path: String) throws(TLSFault) {
-        guard unsafe access(path, R_OK) != 0 else { return }
-        throw .unreadable(path: path, reason: unsafe String(cString: strerror(errno)))
+    /// Lends `use` a `BIO` with the file's text, and returns its result.
+    private static func load(_ path: String, _ use: (OpaquePointer) -> Int32) throws(TLSFault) -> Int32 {
+        unsafe OpenSSLText.read(try PEMFile.read(path), use)
     }
 }
 

@@ -67,7 +67,7 @@ struct WebhookMessenger: Sendable {
         var client = HTTPClient()
         client.bodyByteCountMax = 64 << 10
         if !allowedHosts.contains(location.server.host) { client.allows = { NumericAddress.isPublic($0) } }
-        return try await client.send("POST", location, headers: headers, body: body).status
+        return try await client.status(of: "POST", location, headers: headers, body: body)
     }
 
     /// `v1,` and the HMAC-SHA256 of id, time and body with points between, in Base64.
