@@ -8,17 +8,16 @@ internal import Text
 /// A public key that verifies tokens.
 struct TokenKey: Sendable {
     let id: String?
-    /// The algorithm comes from the key, never from the token, so that a token cannot choose a weaker one or `none`.
-    private let algorithm: String
-    private let key: PublicKey
+    /// By algorithm. The key says which there are, so that a token cannot choose one of another kind, or `none`.
+    private let verifiers: [String: PublicKey]
 
     /// Parses a key set (RFC 7517), skipping keys that are weak, are not for signing or use an unsupported algorithm.
     static func all(in set: [UInt8]) throws -> [TokenKey] {
         try JSONDecoder().decode(KeySet.self, from: Data(set)).keys.prefix(countMax).compactMap { entry in
-            guard let fields = entry.key, fields.use == nil || fields.use == "sig",
-                let algorithm = fields.alg ?? fields.usualAlgorithm, let key = fields.publicKey(for: algorithm)
-            else { return nil }
-            return TokenKey(id: fields.kid, algorithm: algorithm, key: key)
+            guard let fields = entry.key, fields.use == nil || fields.use == "sig" else { return nil }
+            var verifiers: [String: PublicKey] = [:]
+            for algorithm in fields.algorithms { verifiers[algorithm] = fields.publicKey(for: algorithm) }
+            return verifiers.isEmpty ? nil : TokenKey(id: fields.kid, verifiers: verifiers)
         }
     }
 
@@ -29,7 +28,7 @@ struct TokenKey: Sendable {
     func isNamed(by token: SignedToken) -> Bool { token.keyID == nil || id == nil || token.keyID == id }
 
     func signed(_ token: SignedToken) -> Bool {
-        algorithm == token.algorithm && key.verifies(token.signature, of: token.signed)
+        verifiers[token.algorithm]?.verifies(token.signature, of: token.signed) ?? false
     }
 }
 
@@ -49,15 +48,16 @@ private struct WebKey: Decodable {
     let kty: String
     let use, alg, kid, crv, n, e, x, y: String?
 
-    /// The algorithm for a key that names none.
-    var usualAlgorithm: String? {
-        switch (kty, crv) {
-        case ("RSA", _): "RS256"
-        case ("EC", "P-256"): "ES256"
-        case ("EC", "P-384"): "ES384"
-        case ("EC", "P-521"): "ES512"
-        case ("OKP", _): "EdDSA"
-        default: nil
+    /// The algorithm that the key names. That is optional, and a key that names none serves all of its type.
+    var algorithms: [String] {
+        if let alg { return [alg] }
+        return switch (kty, crv) {
+        case ("RSA", _): ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"]
+        case ("EC", "P-256"): ["ES256"]
+        case ("EC", "P-384"): ["ES384"]
+        case ("EC", "P-521"): ["ES512"]
+        case ("OKP", _): ["EdDSA"]
+        default: []
         }
     }
 

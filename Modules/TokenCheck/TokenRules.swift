@@ -7,7 +7,7 @@ public import Primitives
 public struct TokenRules: Hashable, Sendable {
     /// The required issuer; nil accepts any.
     public var issuer: String?
-    /// The token must name one of these audiences; empty accepts any.
+    /// The token must name one of these audiences. If there is none, it must name none (RFC 7519, section 4.1.3).
     public var audiences: [String]
     /// The claim that names the user.
     public var userClaim: String
@@ -33,11 +33,14 @@ public struct TokenRules: Hashable, Sendable {
             guard Timestamp(start) <= now.advanced(byMilliseconds: skew) else { throw .notYetValid }
         }
         guard issuer == nil || claims["iss"]?.text == issuer else { throw .wrongIssuer }
-        guard audiences.isEmpty || !Set(audiences).isDisjoint(with: claims["aud"]?.texts ?? []) else {
-            throw .wrongAudience
-        }
+        guard accepts(audience: claims["aud"]) else { throw .wrongAudience }
         guard let name = claims[userClaim]?.text, Principal.user(name).isOneUser else { throw .invalidToken }
         return TokenUser(name: name, expiresAt: expiresAt)
+    }
+
+    private func accepts(audience: Claim?) -> Bool {
+        guard let audience else { return audiences.isEmpty }
+        return audience.texts.contains(where: audiences.contains)
     }
 }
 

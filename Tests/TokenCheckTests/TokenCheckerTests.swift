@@ -86,6 +86,12 @@ struct TokenCheckerTests {
         #expect(await refusal(of: provider.token("{\(claims)}")) == reason)
     }
 
+    @Test("where no audience is expected, a token that names one is meant for somebody else")
+    func noAudience() async {
+        #expect(await refusal(of: provider.token(good), TokenRules()) == .wrongAudience)
+        #expect(await refusal(of: provider.token(#"{"sub":"a","exp":1800000100}"#), TokenRules()) == nil)
+    }
+
     @Test("another claim may name the user")
     func userClaim() async throws {
         let token = provider.token(#"{"azp":"billing","sub":"x","exp":1800000100}"#)

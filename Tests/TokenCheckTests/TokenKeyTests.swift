@@ -61,13 +61,13 @@ struct TokenKeyTests {
         for change in changes { #expect(try await vector.withSignature(change).refusal() == .wrongSignature) }
     }
 
-    @Test("a key that names no algorithm has the usual one of its type")
-    func usualAlgorithms() async throws {
-        for name in ["RS256", "ES256", "ES384", "ES512", "EdDSA"] {
+    @Test("a key that names no algorithm serves all of its type, and one that names one serves no other")
+    func algorithmsOfKeys() async throws {
+        for name in ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA"] {
             #expect(try await Vector(name).with("alg", nil).refusal() == nil, "\(name)")
         }
         for name in ["RS512", "PS256"] {
-            #expect(try await Vector(name).with("alg", nil).refusal() == .wrongSignature, "\(name)")
+            #expect(try await Vector(name).with("alg", "RS256").refusal() == .wrongSignature, "\(name)")
         }
     }
 
