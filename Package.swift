@@ -126,7 +126,7 @@ let modules: [Target] = [
     // Mechanisms.
     module(
         "Transport", .unchecked,
-        ["COpenSSL", "Primitives", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
+        ["COpenSSL", "Primitives", "Text", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),

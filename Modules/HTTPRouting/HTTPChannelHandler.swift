@@ -6,100 +6,164 @@ internal import Transport
 
 /// Collects one request at a time, has it answered, and keeps the deadlines of a connection.
 ///
-/// NIO's pipelining handler in front of it withholds the next request until this one is answered.
+/// NIO's pipelining handler in front of it withholds the next request until this one is answered. It delivers that
+/// request while the answer is being written, so the state must change before the write.
 final class HTTPChannelHandler: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
+    private enum State {
+        /// No byte of the next request has arrived.
+        case waiting
+        case receivingHead
+        case receivingBody(HTTPRequestHead)
+        case answering(Task<Void, Never>, isLast: Bool)
+        /// The request is refused, and its rest is dropped. Closing with bytes unread would reset the connection, and
+        /// the client would lose the answer (RFC 9112, section 9.6).
+        case draining
+        case closing
+    }
+
     private let limits: HTTPLimits
+    private let connections: HTTPConnections
     private let peer: ChannelListener.Peer
     private let refuse: @Sendable (_ status: Int, _ reason: String) -> HTTPResponse
     private let respond: @Sendable (HTTPRequest) async -> HTTPResponse
-    private var head: HTTPRequestHead?
+    private var state = State.waiting
     private var body: [UInt8] = []
     private var deadline: Scheduled<Void>?
-    private var answering: Task<Void, Never>?
+    /// Completes when the socket has taken the latest answer.
+    private var sent: EventLoopFuture<Void>?
 
     init(
-        limits: HTTPLimits, peer: ChannelListener.Peer,
+        limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) {
         self.limits = limits
+        self.connections = connections
         self.peer = peer
         self.refuse = refuse
         self.respond = respond
     }
 
-    func channelActive(context: ChannelHandlerContext) { expectRequest(context) }
+    // MARK: The connection
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        switch unwrapInboundIn(data) {
-        case .head(let received):
-            head = received
-            body = []
-        case .body(let part):
-            guard let head else { return }
-            guard body.count + part.readableBytes <= limits.bodyByteCountMax else {
-                self.head = nil
-                return answer(refuse(413, "body too large"), to: head, context, isLast: true)
-            }
-            body.append(contentsOf: part.readableBytesView)
-        case .end:
-            guard let head else { return }
-            self.head = nil
-            startAnswering(head, context)
-        }
+    func handlerAdded(context: ChannelHandlerContext) {
+        connections.opened()
+        // A client may end its output after a request, and still wait for the answer.
+        let channel = context.channel
+        channel.setOption(.allowRemoteHalfClosure, value: true).whenFailure { _ in channel.close(promise: nil) }
+    }
+
+    func handlerRemoved(context: ChannelHandlerContext) { connections.closed(context.channel) }
+
+    func channelActive(context: ChannelHandlerContext) { close(context, after: limits.requestMilliseconds) }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard event as? ChannelEvent == .inputClosed else { return }
+        guard case .answering(let task, _) = state else { return closeWhenSent(context) }
+        state = .answering(task, isLast: true)
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
     func channelInactive(context: ChannelHandlerContext) {
         deadline?.cancel()
-        answering?.cancel()
+        if case .answering(let task, _) = state { task.cancel() }
+        state = .closing
         context.fireChannelInactive()
     }
 
-    private func expectRequest(_ context: ChannelHandlerContext) {
+    private func close(_ context: ChannelHandlerContext, after milliseconds: Int64) {
+        setDeadline(milliseconds, context) { context.close(promise: nil) }
+    }
+
+    private func setDeadline(_ milliseconds: Int64, _ context: ChannelHandlerContext, _ act: @escaping () -> Void) {
         deadline?.cancel()
-        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(limits.requestMilliseconds)) {
-            context.close(promise: nil)
+        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(milliseconds), act)
+    }
+
+    private func closeWhenSent(_ context: ChannelHandlerContext) {
+        state = .closing
+        guard let sent else { return context.close(promise: nil) }
+        sent.assumeIsolated().whenComplete { _ in context.close(promise: nil) }
+    }
+
+    // MARK: Requests
+
+    /// The decoder passes on nothing of a head until it is whole, so only this shows that one has begun.
+    func channelReadComplete(context: ChannelHandlerContext) { beginRequest(context) }
+
+    private func beginRequest(_ context: ChannelHandlerContext) {
+        guard case .waiting = state else { return }
+        state = .receivingHead
+        connections.becameBusy(context.channel)
+        close(context, after: limits.requestMilliseconds)
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        beginRequest(context)
+        switch (state, unwrapInboundIn(data)) {
+        case (.receivingHead, .head(let head)):
+            guard head.announcedByteCount <= limits.bodyByteCountMax else { return refuseBody(of: head, context) }
+            state = .receivingBody(head)
+            if head.expectsContinue {
+                let interim = HTTPResponseHead(version: head.version, status: .continue)
+                context.writeAndFlush(wrapOutboundOut(.head(interim)), promise: nil)
+            }
+        case (.receivingBody(let head), .body(let part)):
+            guard body.count + part.readableBytes <= limits.bodyByteCountMax else {
+                return refuseBody(of: head, context)
+            }
+            body.append(contentsOf: part.readableBytesView)
+        case (.receivingBody(let head), .end): startAnswering(head, context)
+        case (.draining, .end): closeWhenSent(context)
+        default: break
         }
     }
 
+    // MARK: Answers
+
+    private func refuseBody(of head: HTTPRequestHead, _ context: ChannelHandlerContext) {
+        (state, body) = (.draining, [])
+        write(refuse(413, "body too large"), to: head, context, isLast: true)
+    }
+
     private func startAnswering(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        deadline?.cancel()
         let loopBound = NIOLoopBound((self, context), eventLoop: context.eventLoop)
-        let uri = head.uri.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
-        let request = HTTPRequest(
-            method: head.method.rawValue, path: String(uri.first ?? ""), query: uri.count > 1 ? String(uri[1]) : "",
-            headers: Dictionary(head.headers.map { ($0.name.lowercased(), $0.value) }) { "\($0), \($1)" },
-            body: body, host: peer.host, certificate: peer.certificate)
-        body = []
-        let respond = respond
-        let eventLoop = context.eventLoop
-        answering = Task {
+        let request = head.request(with: exchange(&body, with: []), from: peer)
+        let task = Task { [respond, eventLoop = context.eventLoop] in
             let response = await respond(request)
             eventLoop.execute {
                 let (handler, context) = loopBound.value
                 handler.finishAnswering(response, to: head, context)
             }
         }
-        deadline = eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(limits.handlerMilliseconds)) {
+        state = .answering(task, isLast: !head.allowsNextRequest)
+        setDeadline(limits.handlerMilliseconds, context) {
+            // The handler may still answer. That must not pass for the answer to a later request.
+            self.state = .answering(task, isLast: true)
             self.finishAnswering(self.refuse(503, "took too long"), to: head, context)
         }
     }
 
     /// Sends the handler's response or the timeout response, whichever comes first.
     private func finishAnswering(_ response: HTTPResponse, to head: HTTPRequestHead, _ context: ChannelHandlerContext) {
-        guard let task = answering.take() else { return }
+        guard case .answering(let task, var isLast) = state else { return }
         task.cancel()
-        answer(response, to: head, context, isLast: !head.isKeepAlive)
-        // The deadline also closes the connection if the client never reads its last response.
-        expectRequest(context)
+        isLast = isLast || connections.isFull
+        state = isLast ? .closing : .waiting
+        // The deadline also closes the connection if the client never reads this response.
+        close(context, after: isLast ? limits.requestMilliseconds : limits.idleMilliseconds)
+        write(response, to: head, context, isLast: isLast)
+        if isLast { return closeWhenSent(context) }
+        sent?.assumeIsolated().whenSuccess {
+            if case .waiting = self.state { self.connections.becameIdle(context.channel) }
+        }
     }
 
-    private func answer(
+    private func write(
         _ response: HTTPResponse, to head: HTTPRequestHead, _ context: ChannelHandlerContext, isLast: Bool
     ) {
         guard context.channel.isActive else { return }
@@ -108,15 +172,17 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         if response.status != 204 { headers.add(name: "content-length", value: String(response.body.count)) }
         for (name, value) in response.headers { headers.add(name: name, value: value) }
         for cookie in response.cookies { headers.add(name: "set-cookie", value: cookie) }
-        if isLast { headers.add(name: "connection", value: "close") }
+        if isLast || head.version == .http1_0 {
+            headers.add(name: "connection", value: isLast ? "close" : "keep-alive")
+        }
         let status = HTTPResponseStatus(statusCode: response.status)
         let responseHead = HTTPResponseHead(version: head.version, status: status, headers: headers)
         context.write(wrapOutboundOut(.head(responseHead)), promise: nil)
         if head.method != .HEAD, !response.body.isEmpty {
             context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: response.body)))), promise: nil)
         }
-        let sent = isLast ? context.eventLoop.makePromise(of: Void.self) : nil
-        sent?.futureResult.assumeIsolated().whenComplete { _ in context.close(promise: nil) }
-        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: sent)
+        let promise = context.eventLoop.makePromise(of: Void.self)
+        sent = promise.futureResult
+        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: promise)
     }
 }

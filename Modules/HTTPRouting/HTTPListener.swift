@@ -9,8 +9,11 @@ public struct HTTPLimits: Hashable, Sendable {
     /// A larger body gets 413, larger headers (NIO's bound, 80 KiB) 400.
     public var bodyByteCountMax = 64 << 10
     public var connectionCountMax = 128
-    /// Time for a request to arrive whole, and for a connection to be kept open between requests.
+    /// Time for a request to arrive whole, from its first byte, and for a new connection to send that byte.
     public var requestMilliseconds: Int64 = 10_000
+    /// How long a connection stays open between requests, unless its place is needed. Load balancers reuse one for
+    /// 60 s, and fail a request if the server closes first.
+    public var idleMilliseconds: Int64 = 75_000
     /// The handler's time limit, after which the client gets 503.
     public var handlerMilliseconds: Int64 = 30_000
     public init() {}
@@ -30,7 +33,7 @@ public struct HTTPListener: Sendable {
     /// - Parameters:
     ///   - tls: The listener's TLS context; nil for plaintext.
     ///   - refuse: Makes the response for a request that exceeds a size or time limit.
-    ///   - respond: May be called for several requests at once. Cancelled when it times out or the client disconnects.
+    ///   - respond: May be called for several requests at once. Cancelled when it times out or the connection breaks.
     public static func bind(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
         refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse = { status, reason in
@@ -38,11 +41,14 @@ public struct HTTPListener: Sendable {
         },
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) async throws(ListenerFault) -> HTTPListener {
+        let connections = HTTPConnections(countMax: limits.connectionCountMax)
         let listener = try await ChannelListener(
             at: NetworkAddress(host: host, port: port), connectionCountMax: limits.connectionCountMax, tls: tls
         ) { pipeline, peer in
             try pipeline.configureHTTPServerPipeline(withErrorHandling: true)
-            try pipeline.addHandler(HTTPChannelHandler(limits: limits, peer: peer, refuse: refuse, respond: respond))
+            try pipeline.addHandler(
+                HTTPChannelHandler(
+                    limits: limits, connections: connections, peer: peer, refuse: refuse, respond: respond))
         }
         return HTTPListener(listener: listener)
     }

@@ -12,6 +12,9 @@ struct HTTPListenerTests {
     func withServer(limits: HTTPLimits = HTTPLimits(), _ body: (HTTPListener) async throws -> Void) async throws {
         let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0, limits: limits) { request in
             if request.path == "/slow" { try? await Task.sleep(for: .seconds(60)) }
+            if let name = request.headers["x-show"] {
+                return HTTPResponse(status: 200, text: request.headers[name] ?? "")
+            }
             let text = "\(request.method) \(request.path) \(request.query) \(request.body.count)"
             return HTTPResponse(status: request.path == "/absent" ? 404 : 200, text: text)
         }
@@ -76,6 +79,107 @@ struct HTTPListenerTests {
             let text = try await exchange("POST / HTTP/1.1\r\nContent-Length: 11\r\n\r\n\(body)", with: listener)
             #expect(text.hasPrefix("HTTP/1.1 413 "))
             #expect(text.contains("connection: close"))
+        }
+    }
+
+    @Test("a client that sends all of a large body before it reads gets its 413, and no reset")
+    func drainsLargeBody() async throws {
+        try await withServer { listener in
+            let client = BlockingClient(listener)
+            let count = 8 << 20
+            let body = String(repeating: "x", count: count)
+            #expect(await client.send("POST / HTTP/1.1\r\nContent-Length: \(count)\r\n\r\n\(body)"))
+            #expect(await client.receive().hasPrefix("HTTP/1.1 413 "))
+            let chunked = "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n800000\r\n\(body)\r\n0\r\n\r\n"
+            let text = try await exchange(chunked, with: listener)
+            #expect(text.hasPrefix("HTTP/1.1 413 "))
+        }
+    }
+
+    @Test("a client that asks before it sends its body is told to go on, or that the body is too large")
+    func expectations() async throws {
+        try await withServer { listener in
+            let client = BlockingClient(listener)
+            await client.send("POST / HTTP/1.1\r\nExpect: 100-Continue\r\nContent-Length: 3\r\n\r\n")
+            #expect(await client.receive(through: "\r\n\r\n") == "HTTP/1.1 100 Continue\r\n\r\n")
+            await client.send("abc")
+            #expect(await client.receive(through: "POST /  3").hasPrefix("HTTP/1.1 200 "))
+            await client.send("POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 70000\r\n\r\n")
+            #expect(await client.receive(through: "too large").hasPrefix("HTTP/1.1 413 "))
+        }
+    }
+
+    @Test("a request that offers HTTP/2, as Java's do, is answered in HTTP/1.1 and is the last of its connection")
+    func upgrades() async throws {
+        try await withServer { listener in
+            let text = try await exchange(
+                "POST / HTTP/1.1\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nContent-Length: 3\r\n\r\nabc",
+                with: listener)
+            #expect(text.contains("connection: close\r\n") && text.hasSuffix("POST /  3"))
+        }
+    }
+
+    @Test(
+        "a whole URL as the target, and cookies in two headers, are read as the specifications say",
+        arguments: [
+            ("http://a.example:81/b/c?d=e", "", "GET /b/c d=e 0"), ("HTTPS://a.example?d=/", "", "GET / d=/ 0"),
+            ("/b?next=http://c/d", "", "GET /b next=http://c/d 0"),
+            ("http://a.example:81/", "Host: other\r\nX-Show: host\r\n", "a.example:81"),
+            ("/", "Cookie: a=1\r\nCookie: b=2\r\nX-Show: cookie\r\n", "a=1; b=2"),
+            ("/", "Accept: a\r\nAccept: b\r\nX-Show: accept\r\n", "a, b"),
+        ])
+    func forms(target: String, headers: String, answer: String) async throws {
+        try await withServer { listener in
+            let text = try await exchange(
+                "GET \(target) HTTP/1.1\r\n\(headers)Connection: close\r\n\r\n", with: listener)
+            #expect(text.hasSuffix("\r\n\r\n\(answer)"))
+        }
+    }
+
+    @Test("a client of HTTP/1.0 is told that its connection stays, and one that stops sending still gets its answers")
+    func oldAndHalfClosed() async throws {
+        try await withServer { listener in
+            let client = BlockingClient(listener)
+            await client.send("GET /a HTTP/1.0\r\nConnection: keep-alive\r\n\r\n")
+            #expect(await client.receive(through: "GET /a  0").contains("connection: keep-alive\r\n"))
+            await client.send("GET /b HTTP/1.1\r\n\r\nGET /c HTTP/1.1\r\n\r\n")
+            client.endOutput()
+            let text = await client.receive()
+            #expect(text.contains("GET /b  0") && text.hasSuffix("GET /c  0"))
+        }
+    }
+
+    @Test("waiting between requests has a deadline of its own, and each request gets a new one")
+    func idles() async throws {
+        var limits = HTTPLimits()
+        (limits.requestMilliseconds, limits.idleMilliseconds) = (3_600_000, 100)
+        try await withServer(limits: limits) { listener in
+            let text = try await exchange("GET /a HTTP/1.1\r\n\r\n", with: listener)
+            #expect(text.hasSuffix("GET /a  0"))
+            // The second request has begun when the first is answered, so the connection is never idle.
+            let client = BlockingClient(listener)
+            await client.send("GET /a HTTP/1.1\r\n\r\nPOST /b HTTP/1.1\r\nContent-Length: 1\r\n\r\n")
+            _ = await client.receive(through: "GET /a  0")
+            try await Task.sleep(for: .milliseconds(300))
+            await client.send("x")
+            #expect(await client.receive().hasSuffix("POST /b  1"))
+        }
+    }
+
+    @Test("idle connections make room for new ones, the oldest first")
+    func makesRoom() async throws {
+        var limits = HTTPLimits()
+        limits.connectionCountMax = 20
+        try await withServer(limits: limits) { listener in
+            var clients: [BlockingClient] = []
+            for number in 0..<30 {
+                clients.append(BlockingClient(listener))
+                await clients[number].send("GET / HTTP/1.1\r\n\r\n")
+                #expect(await clients[number].receive(through: "GET /  0").hasPrefix("HTTP/1.1 200 "))
+            }
+            #expect(await clients[0].receive() == "")
+            await clients[29].send("GET / HTTP/1.1\r\n\r\n")
+            #expect(await clients[29].receive(through: "GET /  0").hasPrefix("HTTP/1.1 200 "))
         }
     }
 

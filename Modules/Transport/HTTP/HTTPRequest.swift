@@ -8,7 +8,7 @@ public struct HTTPRequest: Hashable, Sendable {
     public var path: String
     /// What follows `?`, undecoded; empty without one.
     public var query: String
-    /// The headers by lowercase name. The values of a repeated header are joined with commas.
+    /// The headers by lowercase name. The values of a repeated header are joined with commas, cookies with semicolons.
     public var headers: [String: String]
     public var body: [UInt8]
     /// Numeric address of the client.
