@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """A cluster of real processes under a test's control: infra/local/cluster, and what a test wants to know."""
 
-import json
 import os
 import random
 import re
@@ -9,6 +8,7 @@ import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 import urllib.request
@@ -20,6 +20,9 @@ from confluent_kafka.admin import AdminClient, NewTopic
 from node import BINARIES, ROOT, clean_environment
 
 TOOL = ROOT / "infra" / "local" / "cluster"
+sys.path.append(str(TOOL.parent))
+from clusters import model, processes, status, world  # noqa: E402
+
 # Failures and not slow machines are what tests wait for: shorter than in production where a session ends.
 SETTINGS = {"group.initial.rebalance.delay.ms": 100}
 
@@ -69,7 +72,7 @@ class Cluster:
 
     def tool(self, *arguments, check=True):
         result = subprocess.run(
-            [TOOL, "--dir", str(self.directory), "--binaries", str(self.binaries), *arguments],
+            [sys.executable, TOOL, "--dir", str(self.directory), "--binaries", str(self.binaries), *arguments],
             capture_output=True, text=True, timeout=180, env=clean_environment())
         if check and result.returncode != 0:
             raise AssertionError(f"cluster {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}")
@@ -104,8 +107,9 @@ class Cluster:
     # MARK: Facts
 
     def nodes(self, role=None):
-        """What `cluster status` tells of each process."""
-        found = json.loads(self.tool("status", "--output", "json").stdout)["nodes"]
+        """What `cluster status` tells of each process. Starting the tool for that would cost more than the nodes do."""
+        cluster = model.Cluster.load(self.directory)
+        found = status.document(cluster, processes.Processes(cluster, self.binaries, world.World(cluster)))["nodes"]
         return [node for node in found if role in (None, node["role"])]
 
     def node(self, role, number):

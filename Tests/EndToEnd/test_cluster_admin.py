@@ -324,3 +324,8 @@ def test_a_lone_controller_with_an_emptied_folder_is_found(own_cluster):
 
     (finding,) = cluster.until("the doctor finds it", found)
     assert (finding["severity"], finding["subject"]) == ("critical", "controller 1")
+
+
+def test_the_status_of_a_local_cluster_names_every_process(cluster):
+    assert json.loads(cluster.tool("status", "--output", "json").stdout)["nodes"] == cluster.nodes()
+    assert cluster.tool("status").stdout.count(" ready ") == 6
