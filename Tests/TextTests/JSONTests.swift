@@ -32,7 +32,7 @@ struct JSONTests {
         "the registry and the tool spell numbers and control characters differently",
         arguments: [
             ("[-0,1.50,1E3,1e999]", "[0,1.5,1000.0,null]"), ("9223372036854775807", "9223372036854775807"),
-            ("9223372036854775808", "9.223372036854776e+18"), (#""\b\f\u001B""#, #""\u0008\u000c\u001b""#),
+            ("9223372036854775808", "9223372036854775808"), (#""\b\f\u001B""#, #""\u0008\u000c\u001b""#),
             ("\"\u{7f}\u{9b}\u{202e}é\"", #""\u007f\u009b\u202eé""#),
         ])
     func spellings(registry: String, tool: String) throws {

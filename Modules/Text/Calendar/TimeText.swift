@@ -9,16 +9,36 @@ package enum TimeText {
     ///
     /// - Returns: nil for anything else, a day that is not in the calendar included.
     package static func parse(_ text: String) -> Timestamp? {
-        var scanner = Scanner(text)
-        guard let year = scanner.digits(4), scanner.skip("-"), let month = scanner.digits(2), scanner.skip("-"),
-            let day = scanner.digits(2), let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
-        else { return nil }
-        let midnight = Int64(date.dayNumber) * 86_400_000
-        if scanner.isAtEnd { return Timestamp(midnight) }
-        guard scanner.skip("T") || scanner.skip("t") || scanner.skip(" "), let clock = clock(&scanner),
-            let zone = zone(&scanner), scanner.isAtEnd
-        else { return nil }
-        return Timestamp(midnight + clock - zone)
+        guard let parts = parts(of: text), let date = parts.date else { return nil }
+        let seconds = Int64(date.dayNumber) * 86_400 - (parts.zoneSeconds ?? 0)
+        return Timestamp(seconds * 1000 + (parts.clockNanoseconds ?? 0) / 1_000_000)
+    }
+
+    /// What a text says about a time. It has a date, a time of day, or both.
+    package struct Parts: Sendable {
+        package var date: CivilDate?
+        /// Since midnight.
+        package var clockNanoseconds: Int64?
+        /// How far the zone's clocks are ahead of UTC.
+        package var zoneSeconds: Int64?
+    }
+
+    /// Reads what `parse` reads, and also a time of day alone. Digits finer than nanoseconds are dropped.
+    package static func parts(of text: String) -> Parts? {
+        var (scanner, parts) = (Scanner(text), Parts())
+        if text.utf8.dropFirst(2).first != UInt8(ascii: ":") {
+            guard let year = scanner.digits(4), scanner.skip("-"), let month = scanner.digits(2), scanner.skip("-"),
+                let day = scanner.digits(2), let date = CivilDate(year: Int(year), month: Int(month), day: Int(day))
+            else { return nil }
+            parts.date = date
+            if scanner.isAtEnd { return parts }
+            guard scanner.skip("T") || scanner.skip("t") || scanner.skip(" ") else { return nil }
+        }
+        guard let clock = clock(&scanner) else { return nil }
+        parts.clockNanoseconds = clock
+        if scanner.isAtEnd { return parts }
+        parts.zoneSeconds = zone(&scanner)
+        return parts.zoneSeconds != nil && scanner.isAtEnd ? parts : nil
     }
 
     /// `2026-03-01T12:30:05.250Z`; `-` for no time.
@@ -29,26 +49,27 @@ package enum TimeText {
         return "\(CivilTime(secondsSince1970: seconds)).\(milliseconds.zeroPadded(to: 3))Z"
     }
 
+    /// Nanoseconds since midnight.
     private static func clock(_ scanner: inout Scanner) -> Int64? {
         guard let hour = scanner.digits(2), hour < 24, scanner.skip(":"), let minute = scanner.digits(2), minute < 60
         else { return nil }
-        let minutes = (hour * 60 + minute) * 60_000
+        let minutes = (hour * 60 + minute) * 60_000_000_000
         guard scanner.skip(":") else { return minutes }
         guard let second = scanner.digits(2), second < 60 else { return nil }
-        guard scanner.skip(".") || scanner.skip(",") else { return minutes + second * 1000 }
+        guard scanner.skip(".") || scanner.skip(",") else { return minutes + second * 1_000_000_000 }
         guard let fraction = scanner.fraction() else { return nil }
-        return minutes + second * 1000 + fraction
+        return minutes + second * 1_000_000_000 + fraction
     }
 
-    /// Milliseconds that the zone's clocks are ahead of UTC.
+    /// Seconds that the zone's clocks are ahead of UTC.
     private static func zone(_ scanner: inout Scanner) -> Int64? {
-        if scanner.isAtEnd || scanner.skip("Z") || scanner.skip("z") { return 0 }
+        if scanner.skip("Z") || scanner.skip("z") { return 0 }
         let sign: Int64
         if scanner.skip("+") { sign = 1 } else if scanner.skip("-") { sign = -1 } else { return nil }
         guard let hour = scanner.digits(2), hour < 24 else { return nil }
         _ = scanner.skip(":")
         guard let minute = scanner.isAtEnd ? 0 : scanner.digits(2), minute < 60 else { return nil }
-        return sign * (hour * 60 + minute) * 60_000
+        return sign * (hour * 60 + minute) * 60
     }
 
     /// Scans a string from left to right.
@@ -72,16 +93,16 @@ package enum TimeText {
             return digits.reduce(0) { $0 * 10 + Int64($1 - 0x30) }
         }
 
-        /// Milliseconds from one or more digits; what is finer is dropped.
+        /// Nanoseconds from one or more digits; what is finer is dropped.
         mutating func fraction() -> Int64? {
             var value: Int64 = 0
             var count = 0
             while let digit = digits(1) {
-                if count < 3 { value = value * 10 + digit }
+                if count < 9 { value = value * 10 + digit }
                 count += 1
             }
             guard count > 0 else { return nil }
-            return (count..<max(count, 3)).reduce(value) { value, _ in value * 10 }
+            return (count..<max(count, 9)).reduce(value) { value, _ in value * 10 }
         }
     }
 }

@@ -15,8 +15,8 @@ package struct JSONStyle: Sendable {
         /// Numbers stay as they were read. Strings escape only what they must, with capital digits, as Jackson does in
         /// Confluent's registry.
         case registry
-        /// A number is an `Int64`, or else the nearest `Double`, or else null. Strings escape every character that
-        /// could steer a terminal, with lowercase digits.
+        /// A number is spelled as an `Int64` or a `Double` if that loses no digit, and is null beyond their range.
+        /// Strings escape every character that could steer a terminal, with lowercase digits.
         case tool
     }
 

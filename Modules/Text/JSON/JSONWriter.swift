@@ -53,7 +53,7 @@ struct JSONWriter {
         guard style.spelling == .tool else { return text }
         if let integer = Int64(text) { return String(integer) }
         guard let nearest = Double(text), nearest.isFinite else { return "null" }
-        return nearest.description
+        return JSONNumber(nearest.description) == JSONNumber(text) ? nearest.description : text
     }
 
     private mutating func write(string text: String) {

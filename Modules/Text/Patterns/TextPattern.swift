@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A regular expression (ECMA 262), matched in time linear in the text.
+/// A regular expression (ECMA 262, with the common additions of Java), matched within a budget of steps.
 ///
 /// All paths through the expression advance together, one character at a time, so `(a+)+$` is as fast as `a`.
-/// Backreferences and language-specific syntax cannot be matched this way, so such a pattern accepts every text.
+/// Backreferences, possessive repetitions and very large counts cannot be matched this way: `PatternSearch` takes them.
 package struct TextPattern: Sendable {
     /// The limit for a pattern's steps and visited tree nodes. `(a{99}){99}` has many of both.
     package static let costMax = 20_000
@@ -11,6 +11,8 @@ package struct TextPattern: Sendable {
     package let text: String
     /// The last program is the whole expression. The others are its lookaheads and lookbehinds, inner ones first.
     private var programs: [Program] = []
+    /// The expression, if it has no programs.
+    private var tree: PatternTree?
 
     /// One expression as steps that a matcher goes through.
     struct Program: Sendable {
@@ -37,8 +39,10 @@ package struct TextPattern: Sendable {
         let space: CharacterClass
         /// The characters that `.` does not match.
         let lineEnd: CharacterClass
+        /// Whether flags such as `(?i)`, named classes such as `\p{Alpha}`, and Java's escapes are read.
+        var hasAdditions = false
 
-        package static let ecma = Dialect(space: .space, lineEnd: .lineEnd)
+        package static let ecma = Dialect(space: .space, lineEnd: .lineEnd, hasAdditions: true)
         package static let re2 = Dialect(
             space: CharacterClass(ranges: ["\t"..."\r", " "..." "]), lineEnd: CharacterClass(ranges: ["\n"..."\n"]))
     }
@@ -47,9 +51,11 @@ package struct TextPattern: Sendable {
         self.text = text
         do throws(PatternFault) {
             var parser = TextPatternParser(text, dialect: dialect)
+            let parsed = try parser.parse()
             var compiler = TextPatternCompiler()
-            try compiler.compile(try parser.parse(), isBackwards: false)
-            programs = compiler.programs
+            tree = parsed
+            try compiler.compile(parsed, isBackwards: false)
+            (programs, tree) = (compiler.programs, nil)
         } catch {
             guard case .invalid(let reason) = error else { return }
             throw ParseError("'\(text)' is not a valid regular expression: \(reason).")
@@ -63,16 +69,25 @@ package struct TextPattern: Sendable {
         (self.text, programs) = (text, compiler.programs)
     }
 
-    /// The size of the compiled pattern; 0 for one that cannot be matched.
+    /// A pattern that keeps a text which cannot be read.
+    package init(unsupported text: String) { self.text = text }
+
+    /// The size of the compiled pattern; 0 for one that cannot be matched in linear time.
     package var stepCount: Int { programs.reduce(0) { $0 + $1.steps.count } }
 
-    /// Whether the expression matches somewhere in `text`.
+    /// False for a pattern with syntax of another dialect, such as `(?x)` or `\p{Greek}`.
+    package var isSupported: Bool { !programs.isEmpty || tree != nil }
+
+    /// Whether the expression matches somewhere in `text`. One that is not supported matches nothing.
     /// - Parameter steps: How many steps the matcher may still take; not above zero when it gave up.
     package func matches(_ text: String, steps: inout Int) -> Bool {
-        guard let whole = programs.last, steps > 0 else { return programs.isEmpty }
+        guard steps > 0 else { return false }
         // What a match costs before its first step.
         steps -= 20
         let characters = Array(text.unicodeScalars)
+        guard let whole = programs.last else {
+            return tree.map { PatternSearch(characters).finds($0, steps: &steps) } ?? false
+        }
         var looks: [[Bool]] = []
         for program in programs.dropLast() {
             looks.append(program.places(in: characters, looks: looks, isFirstEnough: false, steps: &steps))
@@ -110,9 +125,7 @@ extension TextPattern.Program {
                 case .fork(let one, let other): open += [one, other]
                 case .start: if place == 0 { open.append(index + 1) }
                 case .end: if place == text.count { open.append(index + 1) }
-                case .wordBoundary(let wanted):
-                    let isBoundary = isWord(text, place - 1) != isWord(text, place)
-                    if isBoundary == wanted { open.append(index + 1) }
+                case .wordBoundary(let wanted): if text.hasWordBoundary(at: place) == wanted { open.append(index + 1) }
                 case .look(let program, let wanted): if looks[program][place] == wanted { open.append(index + 1) }
                 case .match: places[place] = true
                 }
@@ -121,66 +134,17 @@ extension TextPattern.Program {
             let character = text[isBackwards ? place - 1 : place]
             for index in waiting {
                 guard case .character(let characters) = steps[index] else { continue }
-                budget -= characters.ranges.count
+                budget -= characters.cost
                 if characters.contains(character) { open.append(index + 1) }
             }
         }
         return places
     }
-
-    private func isWord(_ text: [Unicode.Scalar], _ index: Int) -> Bool {
-        text.indices.contains(index) && CharacterClass.word.contains(text[index])
-    }
 }
 
-/// Characters that one place of a pattern takes.
-package struct CharacterClass: Sendable {
-    var ranges: [ClosedRange<Unicode.Scalar>]
-    var categories: Set<Unicode.GeneralCategory>
-    var isNegated: Bool
-
-    package init(
-        ranges: [ClosedRange<Unicode.Scalar>] = [], categories: Set<Unicode.GeneralCategory> = [],
-        isNegated: Bool = false
-    ) {
-        (self.ranges, self.categories, self.isNegated) = (ranges, categories, isNegated)
-    }
-
-    package func contains(_ character: Unicode.Scalar) -> Bool {
-        let isMember =
-            ranges.contains { $0.contains(character) }
-            || !categories.isEmpty && categories.contains(character.properties.generalCategory)
-        return isMember != isNegated
-    }
-
-    /// The characters that this class leaves out, where it has no categories.
-    var complement: [ClosedRange<Unicode.Scalar>] {
-        var gaps: [ClosedRange<Unicode.Scalar>] = []
-        var next: UInt32 = 0
-        for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
-            if let last = Unicode.Scalar(before: range.lowerBound), let first = Unicode.Scalar(next), first <= last {
-                gaps.append(first...last)
-            }
-            next = max(next, range.upperBound.value + 1)
-            if next == 0xd800 { next = 0xe000 }
-        }
-        if let first = Unicode.Scalar(next) { gaps.append(first..."\u{10ffff}") }
-        return gaps
-    }
-
-    package static let digit = CharacterClass(ranges: ["0"..."9"])
-    package static let word = CharacterClass(ranges: ["0"..."9", "A"..."Z", "_"..."_", "a"..."z"])
-    static let space = CharacterClass(ranges: [
-        "\t"..."\r", " "..." ", "\u{a0}"..."\u{a0}", "\u{1680}"..."\u{1680}", "\u{2000}"..."\u{200a}",
-        "\u{2028}"..."\u{2029}", "\u{202f}"..."\u{202f}", "\u{205f}"..."\u{205f}", "\u{3000}"..."\u{3000}",
-        "\u{feff}"..."\u{feff}",
-    ])
-    static let lineEnd = CharacterClass(ranges: ["\n"..."\n", "\r"..."\r", "\u{2028}"..."\u{2029}"])
-}
-
-extension Unicode.Scalar {
-    fileprivate init?(before scalar: Unicode.Scalar) {
-        guard scalar.value > 0 else { return nil }
-        self.init(scalar.value == 0xe000 ? 0xd7ff : scalar.value - 1)
+extension [Unicode.Scalar] {
+    func hasWordBoundary(at place: Int) -> Bool {
+        func isWord(_ index: Int) -> Bool { indices.contains(index) && CharacterClass.word.contains(self[index]) }
+        return isWord(place - 1) != isWord(place)
     }
 }

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A regular expression as a tree.
-package indirect enum PatternTree {
+package indirect enum PatternTree: Sendable {
     case character(CharacterClass)
     case sequence([PatternTree])
     case choice([PatternTree])
-    case repeated(PatternTree, Int, Int?)
+    case repeated(PatternTree, Int, Int?, isGreedy: Bool = true)
     case start
     case end
     case wordBoundary(Bool)
     case look(PatternTree, isAhead: Bool, isWanted: Bool)
+    /// A group whose text a backreference can ask for again, by the group's number.
+    case group(PatternTree, Int)
+    case backreference(Int, ignoresCase: Bool)
+    /// Only the first way in which the part matches counts.
+    case atomic(PatternTree)
 }
 
 /// Turns an expression's tree into the steps of a matcher.
@@ -18,7 +23,7 @@ struct TextPatternCompiler {
     private var steps: [TextPattern.Step] = []
     private var cost = 0
 
-    /// - Throws: `.unsupported` when the expression takes too many steps.
+    /// - Throws: `.unsupported` when the expression takes too many steps, or needs backtracking.
     mutating func compile(_ tree: PatternTree, isBackwards: Bool) throws(PatternFault) {
         let outer = steps
         steps = []
@@ -36,7 +41,12 @@ struct TextPatternCompiler {
         case .sequence(let parts):
             for part in isBackwards ? parts.reversed() : parts { try add(part, isBackwards) }
         case .choice(let parts): try addChoice(parts, isBackwards)
-        case .repeated(let part, let least, let most): try addRepeated(part, least, most, isBackwards)
+        case .repeated(let part, let least, let most, _): try addRepeated(part, least, most, isBackwards)
+        case .group(let part, _):
+            // A group adds no step, so it costs nothing.
+            cost -= 1
+            try add(part, isBackwards)
+        case .backreference, .atomic: throw .unsupported
         case .start: steps.append(.start)
         case .end: steps.append(.end)
         case .wordBoundary(let isWanted): steps.append(.wordBoundary(isWanted))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Reads a regular expression by the grammar of ECMA 262.
+/// Reads a regular expression by the grammar of ECMA 262, and those additions of Java that ECMA 262 gives no meaning.
 struct TextPatternParser {
     /// The deepest nesting of groups.
     private static let depthMax = 100
@@ -9,6 +9,11 @@ struct TextPatternParser {
     private let dialect: TextPattern.Dialect
     private var position = 0
     private var depth = 0
+    /// The names of the groups so far, by their number less one; empty for a group without a name.
+    private var groupNames: [String] = []
+    private var highestBackreference = 0
+    /// The letters of the flags in force: `i` ignores case, `m` anchors at lines, `s` lets `.` match line ends.
+    private var flags: Set<Unicode.Scalar> = []
 
     init(_ text: String, dialect: TextPattern.Dialect) {
         self.dialect = dialect
@@ -18,6 +23,7 @@ struct TextPatternParser {
     mutating func parse() throws(PatternFault) -> PatternTree {
         let tree = try readChoice()
         guard next == nil else { throw .invalid("a ')' has no '('") }
+        guard highestBackreference <= groupNames.count else { throw .unsupported }
         return tree
     }
 
@@ -44,54 +50,77 @@ struct TextPatternParser {
         position += 1
         switch character {
         case "(": return try readGroup()
-        case "[": return .character(try readClass())
-        case "\\": return try readEscape()
-        case "^": return .start
-        case "$": return .end
-        case ".": return .character(CharacterClass(ranges: dialect.lineEnd.ranges, isNegated: true))
+        case "[": return cased(try readClass())
+        case "\\":
+            let escape = try readEscape()
+            guard case .character(let characters) = escape else { return escape }
+            return cased(characters)
+        case "^": return flags.contains("m") ? .look(withinLine, isAhead: false, isWanted: false) : .start
+        case "$": return flags.contains("m") ? .look(withinLine, isAhead: true, isWanted: false) : .end
+        case ".": return flags.contains("s") ? .character(CharacterClass(isNegated: true)) : withinLine
         case "*", "+", "?": throw .invalid("'\(character)' has nothing to repeat")
         default:
             position -= 1
             guard readCounts() == nil else { throw .invalid("'{' has nothing to repeat") }
             position += 1
-            return .character(CharacterClass(ranges: [character...character]))
+            return cased(CharacterClass(ranges: [character...character]))
         }
+    }
+
+    private var withinLine: PatternTree { .character(CharacterClass(ranges: dialect.lineEnd.ranges, isNegated: true)) }
+
+    private func cased(_ characters: CharacterClass) -> PatternTree {
+        var characters = characters
+        characters.ignoresCase = flags.contains("i")
+        return .character(characters)
     }
 
     private mutating func readGroup() throws(PatternFault) -> PatternTree {
-        let look: (isAhead: Bool, isWanted: Bool)? =
-            if take("?=") { (true, true) } else if take("?!") { (true, false) } else if take("?<=") {
-                (false, true)
-            } else if take("?<!") { (false, false) } else { nil }
-        if look == nil, !take("?:") {
-            if take("?<") {
-                while let character = next, character != ">" { position += 1 }
-                guard take(">") else { throw .invalid("the name of a group has no end") }
-            } else if next == "?" {
-                throw .unsupported
-            }
+        let outer = flags
+        func rest() throws(PatternFault) -> PatternTree {
+            let tree = try readChoice()
+            guard take(")") else { throw .invalid("a '(' has no ')'") }
+            flags = outer
+            return tree
         }
-        let tree = try readChoice()
-        guard take(")") else { throw .invalid("a '(' has no ')'") }
-        return look.map { .look(tree, isAhead: $0.isAhead, isWanted: $0.isWanted) } ?? tree
+        if take("?:") { return try rest() }
+        if take("?=") { return .look(try rest(), isAhead: true, isWanted: true) }
+        if take("?!") { return .look(try rest(), isAhead: true, isWanted: false) }
+        if take("?<=") { return .look(try rest(), isAhead: false, isWanted: true) }
+        if take("?<!") { return .look(try rest(), isAhead: false, isWanted: false) }
+        if take("?>") { return .atomic(try rest()) }
+        if take("?<") || dialect.hasAdditions && take("?P<") {
+            guard let name = read(until: ">") else { throw .invalid("the name of a group has no end") }
+            groupNames.append(name)
+        } else if take("?") {
+            try readFlags()
+            // `(?i)` holds up to the end of the group around it.
+            if take(")") { return .sequence([]) }
+            guard take(":") else { throw .unsupported }
+            return try rest()
+        } else {
+            groupNames.append("")
+        }
+        let number = groupNames.count
+        return .group(try rest(), number)
+    }
+
+    private mutating func readFlags() throws(PatternFault) {
+        guard dialect.hasAdditions else { throw .unsupported }
+        var isOn = true
+        while let letter = next, "imsu-".unicodeScalars.contains(letter) {
+            position += 1
+            if letter == "-" { isOn = false } else if isOn { flags.insert(letter) } else { flags.remove(letter) }
+        }
     }
 
     private mutating func readQuantifier(of part: PatternTree) throws(PatternFault) -> PatternTree {
-        let repeated: PatternTree
-        if take("*") {
-            repeated = .repeated(part, 0, nil)
-        } else if take("+") {
-            repeated = .repeated(part, 1, nil)
-        } else if take("?") {
-            repeated = .repeated(part, 0, 1)
-        } else if let (least, most) = readCounts() {
-            guard least <= most ?? least else { throw .invalid("the counts of a repetition are in the wrong order") }
-            repeated = .repeated(part, least, most)
-        } else {
-            return part
-        }
-        // A reluctant repetition matches the same texts. A possessive one, which Java knows, does not.
-        if !take("?"), next == "+" { throw .unsupported }
+        let counts: (Int, Int?)? =
+            if take("*") { (0, nil) } else if take("+") { (1, nil) } else if take("?") { (0, 1) } else { readCounts() }
+        guard let (least, most) = counts else { return part }
+        guard least <= most ?? least else { throw .invalid("the counts of a repetition are in the wrong order") }
+        if take("+") { return .atomic(.repeated(part, least, most)) }
+        let repeated = PatternTree.repeated(part, least, most, isGreedy: !take("?"))
         if let next, "*+?".unicodeScalars.contains(next) { throw .invalid("'\(next)' has nothing to repeat") }
         return repeated
     }
@@ -112,11 +141,11 @@ struct TextPatternParser {
         return (least, most)
     }
 
-    /// Reads a count, capped at a million, which is more than any pattern may repeat.
+    /// Reads a count, capped at a billion, which is longer than any text.
     private mutating func readInteger() -> Int? {
         var value: Int?
         while let digit = next, ("0"..."9").contains(digit) {
-            value = min((value ?? 0) * 10 + Int(digit.value - 0x30), 1_000_000)
+            value = min((value ?? 0) * 10 + Int(digit.value - 0x30), 1_000_000_000)
             position += 1
         }
         return value
@@ -130,14 +159,14 @@ struct TextPatternParser {
             let first = try readMember()
             guard first.isOne, next == "-", position + 1 < text.count, text[position + 1] != "]" else {
                 result.ranges += first.ranges
-                result.categories.formUnion(first.categories)
+                result.properties += first.properties
                 continue
             }
             position += 1
             let last = try readMember()
             guard last.isOne else {
                 result.ranges += first.ranges + ["-"..."-"] + last.ranges
-                result.categories.formUnion(last.categories)
+                result.properties += last.properties
                 continue
             }
             guard first.ranges[0].lowerBound <= last.ranges[0].lowerBound else {
@@ -171,6 +200,20 @@ struct TextPatternParser {
         case "B": return .wordBoundary(false)
         case "p": return .character(try readCategory(isNegated: false))
         case "P": return .character(try readCategory(isNegated: true))
+        case "1"..."9":
+            position -= 1
+            let number = readInteger() ?? 0
+            highestBackreference = max(highestBackreference, number)
+            return .backreference(number, ignoresCase: flags.contains("i"))
+        case "k":
+            guard take("<"), let name = read(until: ">"), let index = groupNames.firstIndex(of: name) else {
+                throw .unsupported
+            }
+            return .backreference(index + 1, ignoresCase: flags.contains("i"))
+        case "A" where dialect.hasAdditions: return .start
+        case "z" where dialect.hasAdditions: return .end
+        case "Z" where dialect.hasAdditions:
+            return .look(.sequence([.repeated(.character(.lineEnd), 0, 1), .end]), isAhead: true, isWanted: true)
         default:
             let scalar = try readCharacterEscape(character)
             return .character(CharacterClass(ranges: [scalar...scalar]))
@@ -191,43 +234,61 @@ struct TextPatternParser {
             return Unicode.Scalar(UInt8(letter.value % 32))
         case "x": return try readHexadecimal(2)
         case "u":
-            guard take("{") else { return try readHexadecimal(4) }
+            guard take("{") else { return try readUTF16() }
             let digits = text[position...].prefix { $0 != "}" }.count
             defer { position += 1 }
             return try readHexadecimal(digits)
-        // Other dialects give these letters and digits a meaning: backreferences, names, Java's anchors.
+        // Other dialects give these letters and digits a meaning.
         case "0"..."9", "A"..."Z", "a"..."z": throw .unsupported
         default: return character
         }
     }
 
+    /// Reads the digits of `\u00e9`, or of both escapes of a surrogate pair.
+    private mutating func readUTF16() throws(PatternFault) -> Unicode.Scalar {
+        let first = UInt16(try readNumber(digitCount: 4))
+        if let scalar = Unicode.Scalar(first) { return scalar }
+        guard UTF16.isLeadSurrogate(first), take("\\u"), let second = (try? readNumber(digitCount: 4)).map(UInt16.init),
+            UTF16.isTrailSurrogate(second)
+        else { throw .unsupported }
+        return UTF16.decode(UTF16.EncodedScalar([first, second]))
+    }
+
     private mutating func readHexadecimal(_ count: Int) throws(PatternFault) -> Unicode.Scalar {
-        let digits = text[position...].prefix(count)
-        guard digits.count == count, let value = UInt32(String(String.UnicodeScalarView(digits)), radix: 16) else {
+        // Half of a surrogate pair stands for no character of a text.
+        guard let scalar = Unicode.Scalar(try readNumber(digitCount: count)) else { throw .unsupported }
+        return scalar
+    }
+
+    private mutating func readNumber(digitCount: Int) throws(PatternFault) -> UInt32 {
+        let digits = text[position...].prefix(digitCount)
+        guard digits.count == digitCount, let value = UInt32(String(String.UnicodeScalarView(digits)), radix: 16) else {
             throw .invalid("'\\x' and '\\u' need hexadecimal digits")
         }
-        position += count
-        // Half of a surrogate pair stands for no character of a text.
-        guard let scalar = Unicode.Scalar(value) else { throw .unsupported }
-        return scalar
+        position += digitCount
+        return value
     }
 
     private mutating func readCategory(isNegated: Bool) throws(PatternFault) -> CharacterClass {
         guard take("{") else { throw .unsupported }
-        let name = String(String.UnicodeScalarView(text[position...].prefix { $0 != "}" }))
-        position += name.unicodeScalars.count
-        guard take("}") else { throw .invalid("a '\\p{' has no '}'") }
-        let prefix = Unicode.GeneralCategory.groups[name] ?? name
-        let categories = Unicode.GeneralCategory.abbreviations.filter { $0.key.hasPrefix(prefix) != isNegated }
-        guard !name.isEmpty, !categories.isEmpty, categories.count < Unicode.GeneralCategory.abbreviations.count else {
-            throw .unsupported
-        }
-        return CharacterClass(categories: Set(categories.values))
+        guard let name = read(until: "}") else { throw .invalid("a '\\p{' has no '}'") }
+        let property = dialect.hasAdditions ? UnicodeProperty.named(name) : UnicodeProperty.category(name)
+        guard let property else { throw .unsupported }
+        var characters = CharacterClass()
+        characters.properties = [{ property($0) != isNegated }]
+        return characters
     }
 
     // MARK: Places
 
     private var next: Unicode.Scalar? { position < text.count ? text[position] : nil }
+
+    /// Reads the text before `end`, and steps over that; nil if it does not come.
+    private mutating func read(until end: Unicode.Scalar) -> String? {
+        guard let stop = text[position...].firstIndex(of: end) else { return nil }
+        defer { position = stop + 1 }
+        return String(String.UnicodeScalarView(text[position..<stop]))
+    }
 
     private mutating func take(_ token: String) -> Bool {
         guard text[position...].starts(with: token.unicodeScalars) else { return false }
@@ -239,24 +300,6 @@ struct TextPatternParser {
 extension CharacterClass {
     /// Whether the class is one character, which can begin or end a range.
     fileprivate var isOne: Bool {
-        ranges.count == 1 && ranges[0].lowerBound == ranges[0].upperBound && categories.isEmpty
+        ranges.count == 1 && ranges[0].lowerBound == ranges[0].upperBound && properties.isEmpty
     }
-}
-
-extension Unicode.GeneralCategory {
-    /// By the names that `\p{…}` uses; a first letter alone stands for all that begin with it.
-    fileprivate static let abbreviations: [String: Unicode.GeneralCategory] = [
-        "Lu": .uppercaseLetter, "Ll": .lowercaseLetter, "Lt": .titlecaseLetter, "Lm": .modifierLetter,
-        "Lo": .otherLetter, "Mn": .nonspacingMark, "Mc": .spacingMark, "Me": .enclosingMark, "Nd": .decimalNumber,
-        "Nl": .letterNumber, "No": .otherNumber, "Pc": .connectorPunctuation, "Pd": .dashPunctuation,
-        "Ps": .openPunctuation, "Pe": .closePunctuation, "Pi": .initialPunctuation, "Pf": .finalPunctuation,
-        "Po": .otherPunctuation, "Sm": .mathSymbol, "Sc": .currencySymbol, "Sk": .modifierSymbol, "So": .otherSymbol,
-        "Zs": .spaceSeparator, "Zl": .lineSeparator, "Zp": .paragraphSeparator, "Cc": .control, "Cf": .format,
-        "Cs": .surrogate, "Co": .privateUse, "Cn": .unassigned,
-    ]
-
-    fileprivate static let groups = [
-        "Letter": "L", "Mark": "M", "Number": "N", "Punctuation": "P", "Symbol": "S", "Separator": "Z", "Other": "C",
-        "digit": "Nd",
-    ]
 }

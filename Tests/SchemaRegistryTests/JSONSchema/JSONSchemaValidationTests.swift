@@ -84,8 +84,7 @@ struct JSONSchemaValidationTests {
             ("^a{,2}$", ["a{,2}"], ["aa"]),
             (#"^(?=.*\d)(?!.*x).{3,}$"#, ["ab1"], ["abc", "ax1", "a1"]),
             (#"(?<=\$)\d\b"#, ["$5", "a $1 b"], ["5", "$55"]),
-            // A back reference takes every text: none could be matched in linear time.
-            (#"^(a)\1$"#, ["aa", "b"], []),
+            (#"^(a)\1$"#, ["aa"], ["b", "a"]),
         ])
     func patterns(pattern: String, matching: [String], others: [String]) throws {
         let member = JSONMember("pattern", .string(pattern))

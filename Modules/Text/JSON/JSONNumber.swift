@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Text
-
 /// A number of a JSON document, exact at any size: `1`, `1.0` and `10e-1` are equal.
-struct JSONNumber: Sendable {
+package struct JSONNumber: Sendable {
     /// As the document writes it.
-    let text: String
+    package let text: String
     private let isNegative: Bool
     /// Significant digits, without zeros at either end; none for zero.
     private let digits: [UInt8]
@@ -13,7 +11,7 @@ struct JSONNumber: Sendable {
     private let exponent: Int
 
     /// - Parameter text: A number that JSON permits.
-    init(_ text: String) {
+    package init(_ text: String) {
         var digits: [UInt8] = []
         var exponent = 0
         var rest = Substring(text)
@@ -43,23 +41,48 @@ struct JSONNumber: Sendable {
         self.exponent = digits.isEmpty ? 0 : exponent
     }
 
-    var isInteger: Bool { exponent >= 0 }
+    package var isInteger: Bool { exponent >= 0 }
 
     /// The number if it is an integer that `Int` holds.
-    var integer: Int? {
-        guard isInteger, digits.count + exponent <= 19 else { return nil }
-        let zeros = String(repeating: "0", count: exponent)
-        return Int((isNegative ? "-" : "") + digits.map(String.init).joined() + (digits.isEmpty ? "0" : zeros))
+    package var integer: Int? { unscaled(by: 0, digitCountMax: 19).flatMap { Int($0) } }
+
+    /// Nil unless `text` is a number as JSON writes it, with nothing around it.
+    package init?(validating text: String) {
+        guard case .number(text)? = try? JSONValue(parsing: text) else { return nil }
+        self.init(text)
+    }
+
+    /// How many digits the text has behind its point, less its exponent: 2 for `12.50`, -3 for `12e3`.
+    package var writtenScale: Int {
+        let parts = text.utf8.split { $0 | 0x20 == UInt8(ascii: "e") }
+        let fraction = parts[0].drop { $0 != UInt8(ascii: ".") }.dropFirst()
+        return fraction.count - (parts.count == 1 ? 0 : Int(Int32(Substring(parts[1])) ?? 0))
+    }
+
+    /// The digits of the number times ten to the power of `scale`, with a minus sign if it is negative.
+    ///
+    /// - Returns: Nil if that product is not an integer, or has more than `digitCountMax` digits.
+    package func unscaled(by scale: Int, digitCountMax: Int) -> String? {
+        guard !digits.isEmpty else { return "0" }
+        guard exponent + scale >= 0, digits.count + exponent + scale <= digitCountMax else { return nil }
+        let written = digits.map { $0 + UInt8(ascii: "0") } + repeatElement(UInt8(ascii: "0"), count: exponent + scale)
+        return (isNegative ? "-" : "") + String(decoding: written, as: UTF8.self)
+    }
+
+    /// The nearest value of a floating-point type; nil if the number is so large or so small that only infinity or zero
+    /// would be left of it.
+    package func rounded<Real: BinaryFloatingPoint & LosslessStringConvertible>(to type: Real.Type) -> Real? {
+        Real(text).flatMap { $0.isFinite && $0.isZero == digits.isEmpty ? $0 : nil }
     }
 
     /// The same text for all numbers that are equal.
-    var canonicalText: String { (isNegative ? "-" : "") + digits.map(String.init).joined() + "e\(exponent)" }
+    package var canonicalText: String { (isNegative ? "-" : "") + digits.map(String.init).joined() + "e\(exponent)" }
 
     /// Whether `isMultiple` can tell for this divisor.
-    var isDivisor: Bool { !digits.isEmpty && digits.count <= 36 }
+    package var isDivisor: Bool { !digits.isEmpty && digits.count <= 36 }
 
     /// - Complexity: O(digits).
-    func isMultiple(of divisor: JSONNumber) -> Bool {
+    package func isMultiple(of divisor: JSONNumber) -> Bool {
         precondition(divisor.isDivisor, "\(divisor.text) cannot divide")
         guard !digits.isEmpty else { return true }
         // Neither number ends in a zero, so a divisor with a higher power of ten leaves a remainder.
@@ -73,15 +96,15 @@ struct JSONNumber: Sendable {
 }
 
 extension JSONNumber: CustomStringConvertible {
-    var description: String { text }
+    package var description: String { text }
 }
 
 extension JSONNumber: Comparable {
-    static func == (left: JSONNumber, right: JSONNumber) -> Bool {
+    package static func == (left: JSONNumber, right: JSONNumber) -> Bool {
         left.isNegative == right.isNegative && left.digits == right.digits && left.exponent == right.exponent
     }
 
-    static func < (left: JSONNumber, right: JSONNumber) -> Bool {
+    package static func < (left: JSONNumber, right: JSONNumber) -> Bool {
         guard left.isNegative == right.isNegative else { return left.isNegative }
         return left.isNegative ? right.isNearerToZero(than: left) : left.isNearerToZero(than: right)
     }
@@ -97,7 +120,7 @@ extension JSONNumber: Comparable {
 
 extension JSONValue {
     /// A form that is the same for all values that JSON Schema treats as equal: numbers by value, objects in any order.
-    var comparable: JSONValue {
+    package var comparable: JSONValue {
         switch self {
         case .null, .boolean, .string: self
         case .number(let text): .number(JSONNumber(text).canonicalText)
