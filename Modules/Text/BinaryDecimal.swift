@@ -21,7 +21,9 @@ package enum BinaryDecimal {
 
     /// The fewest bytes that hold a number; nil if it would have to be rounded, or has more than `precision` digits.
     package static func bytes(of number: JSONNumber, scale: Int, precision: Int = digitCountMax) -> [UInt8]? {
-        guard let unscaled = number.unscaled(by: scale, digitCountMax: min(precision, digitCountMax)) else { return nil }
+        guard let unscaled = number.unscaled(by: scale, digitCountMax: min(precision, digitCountMax)) else {
+            return nil
+        }
         let digits = unscaled.utf8.trimmingPrefix("-".utf8).map { $0 - UInt8(ascii: "0") }
         let magnitude = [0] + convert(digits, from: 10, to: 256)
         let bytes = unscaled.hasPrefix("-") ? negated(magnitude) : magnitude

@@ -93,12 +93,15 @@ struct PatternSearch {
         case .start: return place == 0 ? [attempt] : []
         case .end: return place == text.count ? [attempt] : []
         case .wordBoundary(let isWanted): return text.hasWordBoundary(at: place) == isWanted ? [attempt] : []
-        case .group(let part, let number): return [doing(.match(part, then: .closeGroup(number, start: place, then: rest)))]
+        case .group(let part, let number):
+            return [doing(.match(part, then: .closeGroup(number, start: place, then: rest)))]
         case .backreference(let number, let ignoresCase):
             // A group that took no part in the match counts as empty.
             let wanted = text[attempt.groups[number] ?? 0..<0]
             steps -= wanted.count
-            return taking(wanted.count) { $0.elementsEqual(wanted) { $0 == $1 || ignoresCase && $0.cases.contains($1) } }
+            return taking(wanted.count) {
+                $0.elementsEqual(wanted) { $0 == $1 || ignoresCase && $0.cases.contains($1) }
+            }
         case .look(let part, let isAhead, let isWanted):
             var search = self
             search.isBackwards = !isAhead

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The names that lead to a masked field. Other fields may stand before and between them, such as an envelope, the key
+/// of a map or the branch of an Avro union.
+struct FieldPath: Sendable {
+    /// The steps that are still to come. Each is a folded name, cut at its wildcards.
+    private var steps: ArraySlice<[Substring]>
+
+    /// One name, whatever characters it has.
+    init(name: String) { self.init(steps: [name]) }
+
+    /// Reads `customer.phone`, and also `/customer/phone`, `$.items[*].price` and `items[0].price`.
+    init(path: String) {
+        let names = path.split(whereSeparator: "./[]".contains).filter {
+            $0 != "$" && $0 != "*" && !$0.allSatisfy(\.isNumber)
+        }
+        self.init(steps: names.isEmpty ? [path] : names.map(String.init))
+    }
+
+    private init(steps: [String]) {
+        self.steps = steps.map { Self.folded($0).split(separator: "*", omittingEmptySubsequences: false) }[...]
+    }
+
+    /// The paths of a text that may list several.
+    static func list(_ text: String) -> [String] {
+        text.split { $0.isWhitespace || ",;|，、；".contains($0) }.map(String.init)
+    }
+
+    /// The steps that a member's name takes. A flattened `customer.phone` takes both of its parts, and counts as one
+    /// name as well.
+    static func steps(ofMember name: String) -> [String] {
+        let parts = name.split(separator: ".")
+        return (parts.count > 1 ? parts.map { folded(String($0)) } : []) + [folded(name)]
+    }
+
+    var isComplete: Bool { steps.isEmpty }
+
+    /// What is left of the path below fields with these folded names.
+    func passing(_ names: [String]) -> FieldPath {
+        var rest = self
+        for name in names {
+            if let step = rest.steps.first, Self.matches(name, step) { rest.steps.removeFirst() }
+        }
+        return rest
+    }
+
+    /// Makes `cardNumber`, `card_number` and `Card-Number` equal. A name without letters and digits stays as it is.
+    private static func folded(_ name: String) -> String {
+        let kept = name.lowercased().filter { $0.isLetter || $0.isNumber || $0 == "*" }
+        return kept.isEmpty ? name : kept
+    }
+
+    private static func matches(_ name: String, _ parts: [Substring]) -> Bool {
+        guard parts.count > 1 else { return name[...] == parts[0] }
+        guard name.hasPrefix(parts[0]) else { return false }
+        var rest = name.dropFirst(parts[0].count)
+        for part in parts.dropFirst().dropLast() where !part.isEmpty {
+            guard let found = rest.firstRange(of: part) else { return false }
+            rest = rest[found.upperBound...]
+        }
+        return rest.hasSuffix(parts[parts.count - 1])
+    }
+}
