@@ -16,7 +16,9 @@ public struct ClientIdentity: Hashable, Sendable {
         case broker, controller, portal
     }
 
-    public var principal: Principal
+    public var principal: Principal { didSet { alias = nil } }
+    /// The other spelling of a principal that is a certificate's whole name. Rules for either spelling apply.
+    public var alias: Principal?
     public var proof: Proof
     /// Numeric address of the client.
     public var host: String

@@ -41,6 +41,10 @@ private let tlsSettings: [SettingDefinition] = [
         meaning: "Rules that map the name in a client's certificate to a user name: RULE:pattern/replacement/[LU], "
             + "separated by commas. The first matching rule applies; DEFAULT keeps the whole name."),
     SettingDefinition(
+        "myelin.ssl.principal.spelling", .string, default: "openssl", .oneOf(["openssl", "kafka"]),
+        meaning: "Spelling of a certificate's name for mapping rules, quotas and the audit log. It matters for names "
+            + "with an email address, a serial number or a street. Choose kafka for rules copied from Kafka."),
+    SettingDefinition(
         "myelin.rpc.tls", .string, default: "off", RPCEncryption.allowedValues,
         meaning: "TLS for RPC between nodes and from the myelin tool. accepted: served alongside plaintext; preferred: "
             + "also used for connections to other nodes; required: plaintext is refused, and other nodes must "
@@ -75,7 +79,7 @@ private let loginSettings: [SettingDefinition] = [
         meaning: "Issuer (iss) that tokens must have."),
     SettingDefinition(
         "sasl.oauthbearer.expected.audience", .list, default: "",
-        meaning: "Audiences (aud), one of which a token must have. Empty: any."),
+        meaning: "Audiences (aud), one of which a token must have. Empty: a token must have no audience."),
     SettingDefinition(
         "sasl.oauthbearer.sub.claim.name", .string, default: "sub", .nonEmpty,
         meaning: "Claim of a token that names the user."),

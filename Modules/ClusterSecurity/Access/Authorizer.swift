@@ -88,11 +88,15 @@ public struct Authorizer: Sendable {
     public func isSuper(_ client: ClientIdentity) -> Bool {
         if client.node != nil { return true }
         guard !policy.superUsers.isEmpty else { return false }
-        return policy.superUsers.contains(client.principal)
-            || image.roles(of: client.principal).contains { policy.superUsers.contains(.role($0)) }
+        return isSuper(client.principal) || client.alias.map(isSuper) == true
+    }
+
+    private func isSuper(_ user: Principal) -> Bool {
+        policy.superUsers.contains(user) || image.roles(of: user).contains { policy.superUsers.contains(.role($0)) }
     }
 
     private func subjects(of client: ClientIdentity) -> [Principal] {
-        [client.principal, .everybody] + image.roles(of: client.principal).map { Principal.role($0) }
+        let own = [client.principal, .everybody] + image.roles(of: client.principal).map(Principal.role)
+        return client.alias.map { own + [$0] + image.roles(of: $0).map(Principal.role) } ?? own
     }
 }
