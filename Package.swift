@@ -172,7 +172,7 @@ let modules: [Target] = [
     module(
         "KafkaFrontEnd", .unchecked,
         [
-            "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "ClusterSecurity",
+            "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "ClusterSecurity",
             "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "Transactions", "Transport", "HTTPCalls",
             "TokenCheck", "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "DequeModule", "OrderedCollections",
         ]),

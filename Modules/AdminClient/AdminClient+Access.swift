@@ -32,33 +32,59 @@ extension AdminClient {
         try await call(Admin.userList, Admin.UserListRequest()).users
     }
 
-    /// Sets or replaces a user's password. Only the derived credential is sent, not the password.
+    /// The user of this name; nil if it can neither log in nor has a role.
+    public func user(named name: String) async throws(RPCError) -> Admin.UserInfo? {
+        // An older node answers with all users.
+        try await call(Admin.userList, .with { $0.name = name }).users.first { Principal.user($0.name) == .user(name) }
+    }
+
+    /// Replaces all passwords that a user has for a mechanism. Connections that logged in with them are closed. Only
+    /// the derived credential is sent, not the password.
     ///
     /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
     public func setPassword(
         _ password: String, of user: String, for mechanism: SaslMechanism,
-        iterations: Int32 = ScramCredential.iterationsMin, validateOnly: Bool = false
+        iterations: Int32 = ScramCredential.iterationsMin, label: String = "", validateOnly: Bool = false
     ) async throws(RPCError) {
-        let salt = (0..<ScramCredential.saltByteCount).map { _ in UInt8.random(in: .min ... .max) }
-        let credential = ScramCredential(password: password, salt: salt, iterations: iterations, mechanism)
-        _ = try await call(
-            Admin.userAlter,
-            .with {
-                ($0.name, $0.mechanism, $0.validateOnly) = (user, mechanism.rawValue, validateOnly)
-                $0.iterations = iterations
-                $0.salt = SharedBytes(salt)
-                $0.storedKey = SharedBytes(credential.storedKey)
-                $0.serverKey = SharedBytes(credential.serverKey)
-            })
+        let credential = ScramCredential(password: password, salt: Self.newSalt(), iterations: iterations, mechanism)
+        _ = try await call(Admin.userAlter, .init(credential, labeled: label, of: user, mechanism, validateOnly))
     }
 
-    /// Removes a user's password for a mechanism. Connections that logged in with it are closed.
+    /// Gives a user a password beside the one that it has, or replaces the password with the same label.
+    ///
+    /// - Precondition: `mechanism` is one of `SaslMechanism.scram`.
+    public func addPassword(
+        _ password: String, labeled label: String, of user: String, for mechanism: SaslMechanism,
+        validateOnly: Bool = false
+    ) async throws(RPCError) {
+        let present = try await self.user(named: user)?.credentials.first { $0.mechanism == mechanism.rawValue }
+        guard present?.salt.count != 0 else {
+            throw RPCError(
+                .notSupported, "the node is too old for a second password",
+                remedy: "Upgrade the cluster, or replace the password.")
+        }
+        let credential = ScramCredential(
+            password: password, salt: present?.salt.array ?? Self.newSalt(),
+            iterations: present?.iterations ?? ScramCredential.iterationsMin, mechanism)
+        _ = try await call(Admin.userRotate, .init(credential, labeled: label, of: user, mechanism, validateOnly))
+    }
+
+    /// Removes all passwords that a user has for a mechanism. Connections that logged in with them are closed.
     public func removePassword(
         of user: String, for mechanism: SaslMechanism, validateOnly: Bool = false
     ) async throws(RPCError) {
-        _ = try await call(
-            Admin.userAlter,
-            .with { ($0.name, $0.mechanism, $0.validateOnly) = (user, mechanism.rawValue, validateOnly) })
+        _ = try await call(Admin.userAlter, .init(nil, labeled: "", of: user, mechanism, validateOnly))
+    }
+
+    /// Removes the password with this label and closes its connections. Those of the user's other password go on.
+    public func removePassword(
+        labeled label: String, of user: String, for mechanism: SaslMechanism, validateOnly: Bool = false
+    ) async throws(RPCError) {
+        _ = try await call(Admin.userRotate, .init(nil, labeled: label, of: user, mechanism, validateOnly))
+    }
+
+    private static func newSalt() -> [UInt8] {
+        (0..<ScramCredential.saltByteCount).map { _ in UInt8.random(in: .min ... .max) }
     }
 
     /// Atomically adds members to a role and removes others.
@@ -68,5 +94,19 @@ extension AdminClient {
         _ = try await call(
             Admin.roleAlter,
             .with { ($0.role, $0.added, $0.removed, $0.validateOnly) = (role, added, removed, validateOnly) })
+    }
+}
+
+extension Admin.UserAlterRequest {
+    /// - Parameter credential: nil asks for a removal.
+    fileprivate init(
+        _ credential: ScramCredential?, labeled label: String, of user: String, _ mechanism: SaslMechanism,
+        _ validateOnly: Bool
+    ) {
+        self.init()
+        (name, self.mechanism, self.label, self.validateOnly) = (user, mechanism.rawValue, label, validateOnly)
+        guard let credential else { return }
+        (iterations, salt) = (credential.iterations, SharedBytes(credential.salt))
+        (storedKey, serverKey) = (SharedBytes(credential.storedKey), SharedBytes(credential.serverKey))
     }
 }

@@ -19,6 +19,9 @@ extension Admin {
         public var operation = ""
         /// `allow` or `deny`.
         public var permission = ""
+        /// Binds a literal rule for a topic to the topic with this id, so that it is removed with that topic. A filter
+        /// ignores it.
+        public var topicID: TopicID?
 
         public init() {}
 
@@ -30,6 +33,7 @@ extension Admin {
             try visitor.field(5, "host", &host)
             try visitor.field(6, "operation", &operation)
             try visitor.field(7, "permission", &permission)
+            try visitor.field(8, "topicID", &topicID)
         }
     }
 
@@ -49,12 +53,15 @@ extension Admin {
         public var rules: [AccessRule] = []
         /// Whether the cluster enforces the rules, that is, whether `authorizer.class.name` is set.
         public var isEnforced = false
+        /// Whether the cluster's metadata level lets it bind rules to topics. If not, it stores them unbound.
+        public var bindsRules = false
 
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
             try visitor.field(1, "rules", &rules)
             try visitor.field(2, "isEnforced", &isEnforced)
+            try visitor.field(3, "bindsRules", &bindsRules)
         }
     }
 
@@ -85,17 +92,23 @@ extension Admin {
         }
     }
 
-    /// Describes a user's SCRAM credential without revealing its keys.
+    /// Describes a user's passwords for one SCRAM mechanism without revealing their keys.
     public struct UserCredential: Message {
         /// `SCRAM-SHA-256` or `SCRAM-SHA-512`.
         public var mechanism = ""
         public var iterations: Int32 = 0
+        /// The salt, which a second password must share. Every SCRAM challenge tells it too.
+        public var salt = SharedBytes.empty
+        /// The label of each password, oldest first; empty text for one without a label.
+        public var labels: [String] = []
 
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
             try visitor.field(1, "mechanism", &mechanism)
             try visitor.field(2, "iterations", &iterations)
+            try visitor.field(3, "salt", &salt)
+            try visitor.field(4, "labels", &labels)
         }
     }
 
@@ -115,11 +128,16 @@ extension Admin {
         }
     }
 
-    /// Asks for all users that the cluster knows.
+    /// Asks for the users that the cluster knows.
     public struct UserListRequest: Message {
+        /// Asks for this user only.
+        public var name: String?
+
         public init() {}
 
-        public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {}
+        public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
+            try visitor.field(1, "name", &name)
+        }
     }
 
     public struct UserListResponse: Message {
@@ -144,6 +162,8 @@ extension Admin {
         public var serverKey = SharedBytes.empty
         /// Checks everything, changes nothing.
         public var validateOnly = false
+        /// The caller's name for the password.
+        public var label = ""
 
         public init() {}
 
@@ -155,6 +175,7 @@ extension Admin {
             try visitor.field(5, "storedKey", &storedKey)
             try visitor.field(6, "serverKey", &serverKey)
             try visitor.field(7, "validateOnly", &validateOnly)
+            try visitor.field(8, "label", &label)
         }
     }
 

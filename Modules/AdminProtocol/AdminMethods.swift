@@ -88,6 +88,11 @@ public enum Admin {
         UnaryMethod<RoleAlterRequest, RoleAlterResponse>(0x0174, "RoleAlter", isMutating: true)
     /// The only method that is served before the caller has authenticated.
     public static let authenticate = Authentication.method
+    /// Like `userAlter`, but changes only the password with the request's label, and keeps the user's other one.
+    public static let userRotate =
+        UnaryMethod<UserAlterRequest, UserAlterResponse>(0x0176, "UserRotate", isMutating: true)
+    /// For the portal, which reports what people do in it.
+    public static let auditAppend = UnaryMethod<AuditAppendRequest, AuditAppendResponse>(0x0177, "AuditAppend")
 
     /// The REST API of the schema registry, which checks access and audits changes itself.
     public static let registry = UnaryMethod<RegistryRequest, RegistryResponse>(0x0180, "Registry")
@@ -113,7 +118,7 @@ public enum Admin {
         quotaList, quotaAlter, policyList, policyAlter, policyTest,
         brokerState, offsetLookup, quotaReport,
         accessList, accessAlter, userList, userAlter,
-        roleAlter, authenticate, registry,
+        roleAlter, authenticate, userRotate, auditAppend, registry,
         usageStart, usageRecount,
     ]
     public static let methods = catalogue.map(\.descriptor)

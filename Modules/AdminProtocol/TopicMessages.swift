@@ -46,13 +46,17 @@ extension Admin {
         public var replicationFactor: Int16 = 0
         /// The size of the leaders' logs; −1 if a leader did not report it.
         public var byteCount: Int64 = 0
-        /// The sum of high watermark minus log start over all partitions, which is an upper bound for compacted logs;
-        /// −1 if a leader did not report it.
+        /// The sum of high watermark minus log start over all partitions, which is an upper bound for logs that
+        /// are compacted or have transaction markers; −1 if a leader did not report it.
         public var recordCount: Int64 = 0
         /// `delete`, `compact` or both.
         public var cleanupPolicy = ""
         /// The number of partitions with fewer in-sync than assigned replicas, or without a leader that answers.
         public var underReplicatedPartitionCount: Int32 = 0
+        /// The number of partitions without a leader.
+        public var offlinePartitionCount: Int32 = 0
+        /// Whether `recordCount` may include offsets without a record: transaction markers or compacted records.
+        public var isRecordCountUpperBound = false
         /// Why this topic could not be described.
         public var error: RPCError?
 
@@ -69,6 +73,8 @@ extension Admin {
             try visitor.field(8, "cleanupPolicy", &cleanupPolicy)
             try visitor.field(9, "underReplicatedPartitionCount", &underReplicatedPartitionCount)
             try visitor.field(10, "error", &error)
+            try visitor.field(11, "offlinePartitionCount", &offlinePartitionCount)
+            try visitor.field(12, "isRecordCountUpperBound", &isRecordCountUpperBound)
         }
     }
 

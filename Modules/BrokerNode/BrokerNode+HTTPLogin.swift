@@ -50,13 +50,14 @@ extension BrokerShard {
         if let user = recent.user(provedBy: proof, in: directory, at: now) { return answer(.success(user)) }
         let isTaken = kafka.shared.logins?.receive(message, by: SaslServer(mechanism, nonce: ""), for: self) {
             shard, checked in
-            guard case .loggedIn(let user, _, let milliseconds) = shard.judge(checked, by: mechanism, of: client) else {
+            guard case .loggedIn(let proved, _, let milliseconds) = shard.judge(checked, by: mechanism, of: client)
+            else {
                 shard.schedule(afterMilliseconds: Self.refusalMilliseconds) { answer(.success(nil)) }
                 return
             }
             let end = shard.now.advanced(byMilliseconds: min(milliseconds ?? .max, RecentLogins.millisecondsMax))
-            recent.remember(user, provedBy: proof, in: directory, until: end)
-            answer(.success(user))
+            recent.remember(proved, provedBy: proof, until: end)
+            answer(.success(proved.principal))
         }
         if isTaken != true { answer(.failure(.busy)) }
     }
@@ -70,9 +71,7 @@ final class RecentLogins: Sendable {
     private static let countMax = 10_000
 
     private struct Entry {
-        let user: Principal
-        /// The user's credentials at the time of the check, so that a password change ends the login at once.
-        let credentials: [ScramCredential]
+        let client: ClientIdentity
         let end: Instant
     }
 
@@ -80,16 +79,13 @@ final class RecentLogins: Sendable {
 
     fileprivate func user(provedBy proof: [UInt8], in directory: SecurityImage, at now: Instant) -> Principal? {
         guard let entry = entries.withLock({ $0[proof] }), now < entry.end else { return nil }
-        return entry.credentials == directory.credentials(of: entry.user.name).map(\.credential) ? entry.user : nil
+        return directory.hasEnded(loginOf: entry.client) ? nil : entry.client.principal
     }
 
-    fileprivate func remember(
-        _ user: Principal, provedBy proof: [UInt8], in directory: SecurityImage, until end: Instant
-    ) {
-        let entry = Entry(user: user, credentials: directory.credentials(of: user.name).map(\.credential), end: end)
+    fileprivate func remember(_ client: ClientIdentity, provedBy proof: [UInt8], until end: Instant) {
         entries.withLock { entries in
             if entries.count >= Self.countMax { entries.removeAll() }
-            entries[proof] = entry
+            entries[proof] = Entry(client: client, end: end)
         }
     }
 }

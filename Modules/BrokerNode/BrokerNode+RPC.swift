@@ -2,6 +2,7 @@
 
 public import AdminFrontEnd
 internal import AdminProtocol
+internal import KafkaFrontEnd
 internal import Shard
 public import Transport
 public import WireProtocol
@@ -33,6 +34,9 @@ extension BrokerNode {
             roles: [.broker, .controller], service: methods, catalogue: Admin.methods, security: security,
             limits: limits, connectionLimits: connectionLimits)
         service.listens(at: server.address)
+        for (index, loop) in shards.loops.enumerated() {
+            loop.execute { [shards] in shards[index].kafka.rpcServer = server }
+        }
         return server
     }
 }

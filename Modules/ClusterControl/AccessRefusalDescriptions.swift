@@ -2,6 +2,7 @@
 
 internal import ClusterSecurity
 internal import Metadata
+internal import Primitives
 
 extension AccessRefusal: CustomStringConvertible {
     public var description: String {
@@ -20,7 +21,18 @@ extension AccessRefusal: CustomStringConvertible {
         case .invalidIterations(let count):
             "\(count) iterations: the number must be from \(ScramCredential.iterationsMin) to \(ScramCredential.iterationsMax)"
         case .notScram(let mechanism): "\(mechanism.rawValue) has no stored credentials"
-        case .malformedCredential: "the salt or keys have the wrong length for the mechanism"
+        case .malformedCredential:
+            "the salt must have 1 to \(AlterScramCredentials.Change.saltByteCounts.upperBound) bytes, and the keys the "
+                + "length of the mechanism's hash"
+        case .notOneTopic: "only a literal rule for a topic can be bound to a topic id"
+        case .otherTopic(let name, let id): "there is no topic '\(name)' with the id \(id)"
+        case .invalidLabel(let byteCountMax): "the label of a password can have at most \(byteCountMax) bytes"
+        case .unknownLabel(let label, let user): "user '\(user)' has no password with the label '\(label)'"
+        case .tooManyCredentials(let user): "user '\(user)' has two passwords already: end one of them first"
+        case .otherSalt(let user): "the password of user '\(user)' was replaced meanwhile: try again"
+        case .levelTooLowForSecondCredential(let level, let needed):
+            "the cluster has \(Features.metadata.name) level \(level), a second password needs \(needed): run "
+                + "'myelin cluster upgrade --finalize' when every node runs the new version, or replace the password"
         case .unknownCredential(let user): "user '\(user)' has no credential of this mechanism"
         case .duplicateUser(let user): "the credential of user '\(user)' is changed more than once"
         case .levelTooLow(let level, let needed):

@@ -13,14 +13,18 @@ public struct AlterAccessEntries: ControllerCommand {
     public static let changeCountMax = 10_000
 
     public var added: [AccessControlEntry]
+    /// For each added rule, the topic to bind it to, if any. nil, from an earlier version, binds none.
+    public var topicIDs: [TopicID?]?
     public var removed: [AccessFilter]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
 
     public init(
-        adding added: [AccessControlEntry] = [], removing removed: [AccessFilter] = [], validateOnly: Bool = false
+        adding added: [AccessControlEntry] = [], boundTo topicIDs: [TopicID?]? = nil,
+        removing removed: [AccessFilter] = [], validateOnly: Bool = false
     ) {
         self.added = added
+        self.topicIDs = topicIDs
         self.removed = removed
         self.validateOnly = validateOnly
     }
@@ -34,10 +38,9 @@ public struct AlterAccessEntries: ControllerCommand {
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var draft = Draft(state)
-        let added = added.map { entry in
+        let added = added.enumerated().map { place, entry in
             Result { () throws(AccessRefusal) in
-                try entry.check(on: draft.image)
-                if !draft.image.security.contains(entry) { try draft.change([.entryAdded(entry)]) }
+                try draft.add(entry, boundTo: topicIDs?.dropFirst(place).first ?? nil)
                 return Done()
             }
         }
@@ -57,6 +60,17 @@ public struct AlterAccessEntries: ControllerCommand {
 }
 
 extension Draft {
+    /// A rule that is already bound stays so, because Kafka's clients cannot see the binding and would undo it.
+    fileprivate mutating func add(_ entry: AccessControlEntry, boundTo topic: TopicID?) throws(AccessRefusal) {
+        try entry.check(on: image)
+        if let topic { try entry.check(binding: topic, on: image) }
+        if let topic, image.bindsAccessEntries {
+            if image.security.topicID(of: entry) != topic { try change([.entryBound(entry, to: topic)]) }
+        } else if !image.security.contains(entry) {
+            try change([.entryAdded(entry)])
+        }
+    }
+
     fileprivate mutating func change(_ changes: [SecurityRecord]) throws(AccessRefusal) {
         guard records.count + changes.count <= AlterAccessEntries.changeCountMax else {
             throw .tooManyChanges(countMax: AlterAccessEntries.changeCountMax)
@@ -90,6 +104,17 @@ public enum AccessRefusal: Error, Hashable, Sendable, Codable {
     /// The request changes one credential twice.
     case duplicateUser(String)
     case levelTooLow(Int16, needed: Int16)
+    /// Only a rule for one topic can be bound.
+    case notOneTopic
+    /// No topic has both the rule's name and the id.
+    case otherTopic(name: String, TopicID)
+    case invalidLabel(byteCountMax: Int)
+    case unknownLabel(String, user: String)
+    /// The user has two credentials for the mechanism already.
+    case tooManyCredentials(user: String)
+    /// A second credential does not have the salt and iteration count of the first.
+    case otherSalt(user: String)
+    case levelTooLowForSecondCredential(Int16, needed: Int16)
 }
 
 extension AccessRefusal {
@@ -116,5 +141,10 @@ extension AccessControlEntry {
         guard image.security.entryCount < AlterAccessEntries.entryCountMax else {
             throw .tooManyEntries(countMax: AlterAccessEntries.entryCountMax)
         }
+    }
+
+    fileprivate func check(binding topic: TopicID, on image: MetadataImage) throws(AccessRefusal) {
+        guard pattern.kind == .topic, pattern.match == .literal else { throw .notOneTopic }
+        guard image.topic(named: pattern.name)?.id == topic else { throw .otherTopic(name: pattern.name, topic) }
     }
 }

@@ -39,8 +39,9 @@ public struct AlterRoles: ControllerCommand {
         let outcome = changes.map { change in
             Result { () throws(AccessRefusal) in
                 guard draft.image.allowsSecurity else { throw .levelTooLow(of: draft.image) }
-                let roles = draft.image.security.roles(of: change.member)
-                guard roles.contains(change.role) != change.isMember else { return Done() }
+                guard draft.image.security.isMember(change.member, of: change.role) != change.isMember else {
+                    return Done()
+                }
                 guard change.isMember else {
                     draft.add(.security(.roleRevoked(change.role, from: change.member)))
                     return Done()
@@ -48,6 +49,7 @@ public struct AlterRoles: ControllerCommand {
                 try Principal.role(change.role).checkName()
                 guard change.member.kind == .user else { throw .invalidName(change.member.description) }
                 try change.member.checkName()
+                let roles = draft.image.security.roles(of: change.member)
                 guard roles.count < Self.roleCountMax else { throw .tooManyEntries(countMax: Self.roleCountMax) }
                 draft.add(.security(.roleGranted(change.role, to: change.member)))
                 return Done()

@@ -13,7 +13,7 @@ public struct AlterScramCredentials: ControllerCommand {
     public struct Change: Hashable, Sendable, Codable {
         public var user: String
         public var mechanism: SaslMechanism
-        /// nil removes the credential.
+        /// Replaces all credentials that the user has for the mechanism; nil removes them.
         public var credential: ScramCredential?
 
         public init(user: String, _ mechanism: SaslMechanism, _ credential: ScramCredential?) {
@@ -42,10 +42,7 @@ public struct AlterScramCredentials: ControllerCommand {
             Result { () throws(AccessRefusal) in
                 guard counts[[change.user, change.mechanism.rawValue]] == 1 else { throw .duplicateUser(change.user) }
                 try change.check(on: draft.image)
-                if let first = change.credential, draft.image.security.userCount == 0 {
-                    draft.add(.security(.decoySecretSet(first.decoySecret)))
-                }
-                draft.add(.security(.scramCredentialChanged(user: change.user, change.mechanism, change.credential)))
+                draft.setCredentials(change.credential.map { [$0] } ?? [], of: change.user, change.mechanism)
                 return Done()
             }
         }
@@ -53,10 +50,23 @@ public struct AlterScramCredentials: ControllerCommand {
     }
 }
 
-extension AlterScramCredentials.Change {
-    private static let saltByteCounts = 8...256
+extension Draft {
+    /// Leaves a user with exactly these credentials for a mechanism.
+    mutating func setCredentials(_ credentials: [ScramCredential], of user: String, _ mechanism: SaslMechanism) {
+        guard let first = credentials.first else {
+            return add(.security(.scramCredentialChanged(user: user, mechanism, nil)))
+        }
+        if image.security.userCount == 0 { add(.security(.decoySecretSet(first.decoySecret))) }
+        for record in SecurityRecord.setting(credentials, of: user, mechanism) { add(.security(record)) }
+    }
+}
 
-    fileprivate func check(on image: MetadataImage) throws(AccessRefusal) {
+extension AlterScramCredentials.Change {
+    /// Kafka takes a salt of any length, and the tests of its clients use very short ones.
+    static let saltByteCounts = 1...256
+    private static let labelByteCountMax = 64
+
+    func check(on image: MetadataImage) throws(AccessRefusal) {
         guard image.allowsSecurity else { throw .levelTooLow(of: image) }
         guard SaslMechanism.scram.contains(mechanism) else { throw .notScram(mechanism) }
         let known = image.security.credential(of: user, mechanism)
@@ -70,6 +80,9 @@ extension AlterScramCredentials.Change {
         guard Self.saltByteCounts.contains(credential.salt.count),
             credential.storedKey.count == mechanism.keyByteCount, credential.serverKey.count == mechanism.keyByteCount
         else { throw .malformedCredential }
+        guard credential.label?.utf8.count ?? 0 <= Self.labelByteCountMax else {
+            throw .invalidLabel(byteCountMax: Self.labelByteCountMax)
+        }
         guard known != nil || image.security.userCount < AlterScramCredentials.userCountMax else {
             throw .tooManyUsers(countMax: AlterScramCredentials.userCountMax)
         }

@@ -10,7 +10,7 @@ public enum ControllerCommands {
         AlterScramCredentials.self, AlterTopics.self, BalanceStep.self, BrokerHeartbeat.self, CreatePartitions.self,
         CreateTopics.self, DeleteTopics.self, DescribeSettings.self, DrainBroker.self, ElectLeaders.self,
         EnsureInternalTopic.self, FenceBrokers.self, RaiseInternalReplication.self, RebalanceLeaders.self,
-        RegisterBroker.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self, TestPolicies.self,
-        UnregisterBroker.self, UpdateFeatures.self,
+        RegisterBroker.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self, RotateScramCredential.self,
+        TestPolicies.self, UnregisterBroker.self, UpdateFeatures.self,
     ]
 }

@@ -89,6 +89,8 @@ public enum CreateTopicRefusal: Error, Hashable, Sendable, Codable {
     case exists(TopicID)
     /// Another topic's name differs from this one only in `.` and `_`.
     case collides(with: String)
+    /// Another topic's name differs from this one only in letter case, and the cluster is set to refuse that.
+    case caseTwin(of: String)
     /// The request names the topic more than once.
     case duplicate
     case invalidPartitionCount(Int32)
@@ -159,6 +161,7 @@ struct TopicPlan {
     private var partitionCount: Int
     private var quotas: PartitionQuotaCheck
     private var namesByCollisionKey: [String: String] = [:]
+    private var namesByLowercased: [String: String] = [:]
 
     init(_ state: ControllerState, ignoresPolicies: Bool = false) {
         self.state = state
@@ -192,6 +195,10 @@ struct TopicPlan {
         if let existing = state.image.topic(named: name) { throw .exists(existing.id) }
         let sibling = TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
         if let other = state.image.topicName(collidingWith: name) ?? sibling { throw .collides(with: other) }
+        guard !state.settings[.allowsCaseTwins] else { return }
+        if let twin = state.image.caseTwin(of: name) ?? namesByLowercased[name.lowercased()] {
+            throw .caseTwin(of: twin)
+        }
     }
 
     private func replicas(
@@ -265,5 +272,6 @@ struct TopicPlan {
             candidates[index].leaderCount += replicas.count { $0[0] == candidates[index].id }
         }
         if let key = TopicName.collisionKey(of: name) { namesByCollisionKey[key] = name }
+        namesByLowercased[name.lowercased()] = name
     }
 }

@@ -15,8 +15,9 @@ public enum Features {
     /// Level 1 supports one broker. Level 2 adds what several brokers need: fenced registrations, eligible leaders,
     /// reassignments, draining and losses. Level 3 adds client quotas and client metrics subscriptions. Level 4 adds
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
-    /// validation. Level 7 adds quotas of tenants. A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 7)
+    /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
+    /// second credential. A level can be lowered as long as nothing that it added is in use.
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 8)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -29,6 +30,8 @@ public enum Features {
     static let validationLevel: Int16 = 6
     /// From this level of `metadata` on there may be quotas of tenants.
     static let tenantQuotaLevel: Int16 = 7
+    /// From this level of `metadata` on an access rule may be bound to a topic, and a user may have two credentials.
+    static let bindingLevel: Int16 = 8
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -54,6 +57,9 @@ extension MetadataImage {
     /// Whether policies of topics may be written.
     var allowsPolicies: Bool { featureLevel(Features.metadata.name) >= Features.policyLevel }
 
+    /// Whether access rules may be bound to topics.
+    public var bindsAccessEntries: Bool { featureLevel(Features.metadata.name) >= Features.bindingLevel }
+
     /// Refuses a setting of topics that a broker of the cluster might not enforce.
     func checkLevel(forSetting name: String) throws(SettingError) {
         let level = featureLevel(Features.metadata.name)
@@ -69,6 +75,7 @@ extension MetadataImage {
 
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
         if level < Features.validationLevel, hasValidationSettings { return true }
         if level < Features.policyLevel, !policies.isEmpty { return true }
@@ -183,6 +190,12 @@ public struct UpdateFeatures: ControllerCommand {
             decision.outcome.append(.success(Done()))
             let current = state.image.featureLevel(update.name)
             guard !validateOnly, current != update.level else { continue }
+            // Bound rules do not prevent going back, because every cluster with a portal has some.
+            if update.name == Features.metadata.name, update.level < Features.bindingLevel,
+                state.image.security.hasBoundEntries
+            {
+                decision.records.append(.security(.entriesUnbound))
+            }
             decision.records.append(.featureLevelSet(name: update.name, level: update.level))
             if update.name == Features.metadata.name, current < Features.clusterLevel,
                 update.level >= Features.clusterLevel

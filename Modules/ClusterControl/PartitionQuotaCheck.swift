@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Governance
 internal import Metadata
 internal import Primitives
 
@@ -30,7 +31,7 @@ struct PartitionQuotaCheck {
 
     /// Why `topic` cannot have `count` more partitions; nil if it can.
     func excess(adding count: Int, to topic: String) -> PartitionQuotaExcess? {
-        guard let tenant = QuotaEntity.tenant(of: topic),
+        guard let tenant = TopicNamespace.tenant(of: topic),
             let limit = image.quota(.partitionCount, of: QuotaEntity(tenant: tenant))
         else { return nil }
         let usedCount = image.partitionCount(ofTenant: tenant) + addedCounts[tenant, default: 0]
@@ -41,6 +42,6 @@ struct PartitionQuotaCheck {
     }
 
     mutating func add(_ count: Int, to topic: String) {
-        if let tenant = QuotaEntity.tenant(of: topic) { addedCounts[tenant, default: 0] += count }
+        if let tenant = TopicNamespace.tenant(of: topic) { addedCounts[tenant, default: 0] += count }
     }
 }

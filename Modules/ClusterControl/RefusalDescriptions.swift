@@ -29,6 +29,8 @@ extension CreateTopicRefusal: CustomStringConvertible {
         case .illegalName(let problem): problem.description
         case .exists(let id): "the topic exists, with id \(id)"
         case .collides(let other): "the name differs from topic '\(other)' only in '.' and '_'"
+        case .caseTwin(let other):
+            "the name differs from topic '\(other)' only in letter case, and myelin.topic.case.twins.enable is false"
         case .duplicate: "the request names the topic more than once"
         case .invalidPartitionCount(let count): "\(count) partitions: give at least 1, or -1 for num.partitions"
         case .tooManyPartitions(let count, let limit):

@@ -14,7 +14,7 @@ struct TopicCheck {
         self.policies = policies
         let configs = EffectiveConfigs(settings: state.settings)
         var inherited: [String: String] = [:]
-        for case .setting(let name) in policies.flatMap(\.rules).map(\.subject) where inherited[name] == nil {
+        for name in policies.flatMap(\.settingNames) where inherited[name] == nil {
             inherited[name] = configs.topicEntry(name, of: "")?.value
         }
         self.inherited = inherited

@@ -9,6 +9,8 @@ public struct ClientIdentity: Hashable, Sendable {
         /// A certificate that a trusted authority signed.
         case certificate
         case sasl(SaslMechanism)
+        /// The portal vouches for a person who has signed in there. Only audit records have this proof.
+        case portal
     }
 
     /// The kind of cluster process that a certificate names.
@@ -20,6 +22,8 @@ public struct ClientIdentity: Hashable, Sendable {
     /// The other spelling of a principal that is a certificate's whole name. Rules for either spelling apply.
     public var alias: Principal?
     public var proof: Proof
+    /// The credential that the client's password matched; nil for any other proof.
+    public var credential: ScramCredential.ID?
     /// Numeric address of the client.
     public var host: String
     /// The name of the Kafka listener that the client connected to; `RPC` or `HTTP` for the other ports.

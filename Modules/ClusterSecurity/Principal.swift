@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
+
 /// The subject of access rules and quotas, such as `User:orders-service` or `Role:auditors`.
 public struct Principal: Hashable, Sendable, Codable {
     public enum Kind: String, Sendable, Codable {
@@ -32,7 +34,8 @@ public struct Principal: Hashable, Sendable, Codable {
     ///
     /// - Returns: nil if the kind is unknown or the name is empty.
     public init?(parsing text: String) {
-        let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+        let parts = text.utf8.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false)
+            .map { Substring($0) }
         guard parts.count == 2, !parts[1].isEmpty, let kind = Kind(rawValue: String(parts[0])) else { return nil }
         self.init(kind, String(parts[1]))
     }
@@ -42,11 +45,18 @@ extension Principal: CustomStringConvertible {
     public var description: String { "\(kind.rawValue):\(name)" }
 }
 
+/// Names are compared byte by byte, as in Kafka. Swift's own comparison would take the Kelvin sign for a `K`.
 extension Principal: Comparable {
-    /// Hashes only the name, because a user and a role seldom share one.
-    public func hash(into hasher: inout Hasher) { hasher.combine(name) }
+    private struct Name: Primitives.Name { let rawValue: String }
+
+    public static func == (left: Principal, right: Principal) -> Bool {
+        left.kind == right.kind && Name(left.name) == Name(right.name)
+    }
 
     public static func < (left: Principal, right: Principal) -> Bool {
-        (left.kind.rawValue, left.name) < (right.kind.rawValue, right.name)
+        (left.kind.rawValue, Name(left.name)) < (right.kind.rawValue, Name(right.name))
     }
+
+    /// Hashes only the name, because a user and a role seldom share one.
+    public func hash(into hasher: inout Hasher) { hasher.combine(Name(name)) }
 }

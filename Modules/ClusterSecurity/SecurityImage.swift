@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HashTreeCollections
+public import Primitives
 
 /// Access rules, roles and credentials as of one offset of the metadata log.
 ///
@@ -9,10 +10,13 @@ public struct SecurityImage: Equatable, Sendable {
     /// The rules indexed by principal, for fast authorization. `subjects` indexes the same rules by resource.
     var rights: TreeDictionary<Principal, PatternTable<AccessRights>> = [:]
     private var subjects = PatternTable<TreeDictionary<Principal, AccessRights>>(empty: [:])
-    private var credentials: TreeDictionary<String, TreeDictionary<SaslMechanism, ScramCredential>> = [:]
+    /// The topic of each bound rule.
+    private var bindings: TreeDictionary<AccessControlEntry, TopicID> = [:]
+    /// One or two for each user and mechanism, oldest first.
+    private var credentials: TreeDictionary<Principal, TreeDictionary<SaslMechanism, [ScramCredential]>> = [:]
     private(set) var shapes = ScramShapes()
-    /// The sorted role names of each member.
-    private var roles: TreeDictionary<Principal, [String]> = [:]
+    /// The sorted roles of each member.
+    private var roles: TreeDictionary<Principal, [Principal]> = [:]
     public private(set) var entryCount = 0
     /// Random bytes, the same on all brokers; empty while no user has a credential.
     public private(set) var decoySecret: [UInt8] = []
@@ -26,23 +30,41 @@ public struct SecurityImage: Equatable, Sendable {
     public mutating func replay(_ record: SecurityRecord) {
         switch record {
         case .entryAdded(let entry) where !contains(entry): change(entry, by: 1) { $0.insert(entry) }
-        case .entryRemoved(let entry) where contains(entry): change(entry, by: -1) { $0.remove(entry) }
+        case .entryRemoved(let entry) where contains(entry):
+            change(entry, by: -1) { $0.remove(entry) }
+            bindings[entry] = nil
         case .entryAdded, .entryRemoved: break
+        case .entryBound(let entry, let topic):
+            replay(.entryAdded(entry))
+            bindings[entry] = topic
+        case .entriesUnbound: bindings = [:]
         case .scramCredentialChanged(let user, let mechanism, let credential):
-            shapes.replace(credentials[user]?[mechanism], with: credential, mechanism)
-            credentials[user, default: [:]][mechanism] = credential
-            if credentials[user]?.isEmpty == true { credentials[user] = nil }
-            if credentials.isEmpty { decoySecret = [] }
+            setCredentials(credential.map { [$0] }, of: .user(user), mechanism)
+        case .scramCredentialAdded(let user, let mechanism, let credential):
+            setCredentials(credentials(of: user, mechanism).prefix(1) + [credential], of: .user(user), mechanism)
         case .decoySecretSet(let bytes): decoySecret = bytes
         case .roleGranted(let role, let member):
-            var names = roles[member] ?? []
-            guard !names.contains(role) else { return }
-            names.insert(role, at: names.firstIndex { $0 > role } ?? names.count)
-            roles[member] = names
+            guard !isMember(member, of: role) else { return }
+            roles[member] = (roles[member, default: []] + [.role(role)]).sorted()
         case .roleRevoked(let role, let member):
-            let names = (roles[member] ?? []).filter { $0 != role }
-            roles[member] = names.isEmpty ? nil : names
+            let left = roles[member, default: []].filter { $0 != .role(role) }
+            roles[member] = left.isEmpty ? nil : left
         }
+    }
+
+    /// Removes the rules that are bound to a topic. It is part of replaying the topic's removal.
+    package mutating func removeEntries(boundTo topic: TopicID, named name: String) {
+        guard hasBoundEntries else { return }
+        for entry in entries(AccessFilter(kind: .topic, name: name, match: .literal)) where bindings[entry] == topic {
+            replay(.entryRemoved(entry))
+        }
+    }
+
+    private mutating func setCredentials(_ new: [ScramCredential]?, of user: Principal, _ mechanism: SaslMechanism) {
+        shapes.replace(credentials[user]?[mechanism]?.first, with: new?.first, mechanism)
+        credentials[user, default: [:]][mechanism] = new
+        if credentials[user]?.isEmpty == true { credentials[user] = nil }
+        if credentials.isEmpty { decoySecret = [] }
     }
 
     private mutating func change(
@@ -60,6 +82,11 @@ public struct SecurityImage: Equatable, Sendable {
     public func contains(_ entry: AccessControlEntry) -> Bool {
         rights[entry.principal]?[entry.pattern].contains(entry) ?? false
     }
+
+    /// The topic that a rule is bound to; nil if the rule applies to every topic that will ever have the name.
+    public func topicID(of entry: AccessControlEntry) -> TopicID? { bindings[entry] }
+
+    public var hasBoundEntries: Bool { !bindings.isEmpty }
 
     /// Whether any rule, for any principal, covers a resource.
     func hasEntries(covering name: String, _ kind: ResourceKind) -> Bool {
@@ -106,36 +133,58 @@ public struct SecurityImage: Equatable, Sendable {
     public var userCount: Int { credentials.count }
 
     /// Users who can log in with SCRAM, sorted.
-    public func users() -> [String] { credentials.keys.sorted() }
+    public func users() -> [String] { credentials.keys.sorted().map(\.name) }
 
-    public func credential(of user: String, _ mechanism: SaslMechanism) -> ScramCredential? {
-        credentials[user]?[mechanism]
+    /// The user's credentials for a mechanism, oldest first.
+    public func credentials(of user: String, _ mechanism: SaslMechanism) -> [ScramCredential] {
+        credentials[.user(user)]?[mechanism] ?? []
     }
 
-    /// The user's credentials, in the order in which `SaslMechanism` declares its cases.
+    /// The user's oldest credential for a mechanism.
+    public func credential(of user: String, _ mechanism: SaslMechanism) -> ScramCredential? {
+        credentials(of: user, mechanism).first
+    }
+
+    /// The user's oldest credential for each mechanism, in the order in which `SaslMechanism` declares its cases.
     public func credentials(of user: String) -> [(mechanism: SaslMechanism, credential: ScramCredential)] {
         SaslMechanism.allCases.compactMap { mechanism in
             credential(of: user, mechanism).map { (mechanism, $0) }
         }
     }
 
+    /// Whether any user has two credentials for a mechanism.
+    ///
+    /// - Complexity: O(users).
+    public var hasSecondCredentials: Bool { credentials.values.contains { $0.values.contains { $0.count > 1 } } }
+
+    /// Whether the client logged in with a password that has since been replaced or removed.
+    public func hasEnded(loginOf client: ClientIdentity) -> Bool {
+        guard let id = client.credential else { return false }
+        return credentials[client.principal]?.values.joined().contains { $0.id == id } != true
+    }
+
     /// The roles of a user, sorted.
-    public func roles(of member: Principal) -> [String] { roles[member] ?? [] }
+    public func roles(of member: Principal) -> [String] { roles[member]?.map(\.name) ?? [] }
+
+    public func isMember(_ member: Principal, of role: String) -> Bool { roles[member]?.contains(.role(role)) ?? false }
 
     /// Each member with its roles, sorted by member.
     public func roleMembers() -> [(member: Principal, roles: [String])] {
-        roles.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }
+        roles.keys.sorted().map { ($0, roles(of: $0)) }
     }
 
     /// The records that rebuild this image from an empty one: decoy secret, credentials, roles, rules.
     public func records() -> [SecurityRecord] {
         let logins = users().flatMap { user in
-            credentials(of: user).map { SecurityRecord.scramCredentialChanged(user: user, $0.mechanism, $0.credential) }
+            SaslMechanism.scram.flatMap { SecurityRecord.setting(credentials(of: user, $0), of: user, $0) }
         }
         let grants = roleMembers().flatMap { member, roles in
             roles.map { SecurityRecord.roleGranted($0, to: member) }
         }
+        let rules = entries().map { entry in
+            bindings[entry].map { SecurityRecord.entryBound(entry, to: $0) } ?? .entryAdded(entry)
+        }
         let secret = decoySecret.isEmpty ? [] : [SecurityRecord.decoySecretSet(decoySecret)]
-        return secret + logins + grants + entries().map { .entryAdded($0) }
+        return secret + logins + grants + rules
     }
 }

@@ -1,13 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Primitives
+
 /// One durable change to access rules, roles or credentials. Part of the cluster's metadata.
 public enum SecurityRecord: Hashable, Sendable {
     case entryAdded(AccessControlEntry)
     case entryRemoved(AccessControlEntry)
-    /// A nil credential removes it, so that the user can no longer log in with this mechanism.
+    /// Adds the rule if it is missing, and binds it to a topic. The rule is removed when that topic is.
+    case entryBound(AccessControlEntry, to: TopicID)
+    /// All rules stay, and none is bound any more.
+    case entriesUnbound
+    /// Replaces all credentials that the user has for the mechanism. After nil, the user cannot log in with it.
     case scramCredentialChanged(user: String, SaslMechanism, ScramCredential?)
+    /// Gives the user a second credential for the mechanism, with the salt and iteration count of the first.
+    case scramCredentialAdded(user: String, SaslMechanism, ScramCredential)
     /// Sets the secret for the decoy credentials that make unknown users look like known ones.
     case decoySecretSet([UInt8])
     case roleGranted(String, to: Principal)
     case roleRevoked(String, from: Principal)
+}
+
+extension SecurityRecord {
+    /// The records that leave a user with exactly these credentials for a mechanism; none if there are no credentials.
+    package static func setting(
+        _ credentials: [ScramCredential], of user: String, _ mechanism: SaslMechanism
+    ) -> [SecurityRecord] {
+        credentials.prefix(1).map { .scramCredentialChanged(user: user, mechanism, $0) }
+            + credentials.dropFirst().map { .scramCredentialAdded(user: user, mechanism, $0) }
+    }
 }

@@ -52,7 +52,7 @@ extension SubmitRefusal {
 extension CreateTopicRefusal {
     package var kafkaCode: ErrorCode {
         switch self {
-        case .illegalName, .collides: .invalidTopicException
+        case .illegalName, .collides, .caseTwin: .invalidTopicException
         case .exists: .topicAlreadyExists
         case .duplicate, .assignmentWithCounts: .invalidRequest
         case .invalidPartitionCount: .invalidPartitions

@@ -181,13 +181,24 @@ package final class KafkaConnection: FrameHandler {
     /// Records a successful login.
     ///
     /// - Parameter milliseconds: The lifetime of the session, or nil if it does not expire.
-    func loggedIn(as principal: Principal, by mechanism: SaslMechanism, forMilliseconds milliseconds: Int64?) {
+    func loggedIn(as client: ClientIdentity, forMilliseconds milliseconds: Int64?) {
         login.succeed(until: milliseconds.map { shard.now.advanced(byMilliseconds: $0) })
-        (client.principal, client.proof) = (principal, .sasl(mechanism))
+        self.client = client
         if let loginTimer { shard.cancel(loginTimer) }
         (loginTimer, rates, routes) = (nil, nil, [])
         shard.kafka.loggedInConnections[ObjectIdentifier(self)] = self
         (stream as? FrameConnection)?.trust()
+    }
+
+    /// How long a connection whose login has ended stays open for the responses that it is owed.
+    private static let logoutMilliseconds: Int64 = 1_000
+
+    /// Takes no more requests and closes the connection. A client that changes its own password still gets the response.
+    func logOut() {
+        shard.kafka.metrics.count(.revoked)
+        shard.kafka.loggedInConnections[ObjectIdentifier(self)] = nil
+        loginTimer = shard.schedule(afterMilliseconds: Self.logoutMilliseconds) { [weak self] in self?.stream?.close() }
+        draining()
     }
 
     // MARK: Quotas

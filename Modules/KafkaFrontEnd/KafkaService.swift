@@ -47,6 +47,8 @@ package final class KafkaService: ShardFrontEnd {
     var securityGeneration: UInt64 = 0
     /// The connections whose clients have authenticated.
     var loggedInConnections: [ObjectIdentifier: KafkaConnection] = [:]
+    /// The broker's RPC server, whose callers log in with the same passwords.
+    package weak var rpcServer: RPCServer?
     /// Connections that are not read because of a quota.
     var mutedConnections: [ObjectIdentifier: KafkaConnection] = [:]
     /// The topics that are being created automatically, each with the requests that wait for it.

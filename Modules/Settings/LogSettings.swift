@@ -21,6 +21,9 @@ let logSettings: [SettingDefinition] = [
         "myelin.cluster.partitions.max", .int, default: "100000", .between(1, 150_000), .count, scope: .clusterWide,
         effect: .onControllers, meaning: "Maximum number of partitions in the cluster."),
     SettingDefinition(
+        "myelin.topic.case.twins.enable", .boolean, default: "true", scope: .clusterWide, effect: .onControllers,
+        meaning: "Whether a new topic's name may differ from that of another only in letter case, as in Kafka."),
+    SettingDefinition(
         "log.retention.check.interval.ms", .long, default: "300000", .atLeast(1), .milliseconds,
         meaning: "Interval of the check for segments that are past their retention."),
     SettingDefinition(

@@ -123,6 +123,7 @@ extension BrokerKey where Value == Bool {
     /// The default for topics that do not set their own value.
     package static var writeCachingDefault: Self { Self("write.caching") }
     public static var cleanerEnabled: Self { Self("log.cleaner.enable") }
+    public static var allowsCaseTwins: Self { Self("myelin.topic.case.twins.enable") }
     public static var autoCreateTopics: Self { Self("auto.create.topics.enable") }
     public static var autoLeaderRebalance: Self { Self("auto.leader.rebalance.enable") }
     public static var balanceEnabled: Self { Self("myelin.balance.enable") }

@@ -32,7 +32,7 @@ private let account = ReplicaAccount(
 private let commands: [any ControllerCommand] = [
     AllocateProducerIDs(broker: one, epoch: epoch),
     AlterAccessEntries(
-        adding: [sampleEntry],
+        adding: [sampleEntry, sampleEntry], boundTo: [nil, partitionID.topic],
         removing: [
             AccessFilter(
                 kind: .group, name: "g", match: .covering, principal: .everybody, host: "::1", operation: .read,
@@ -90,6 +90,7 @@ private let commands: [any ControllerCommand] = [
     ReportLoss(
         partition: partitionID, leaderEpoch: LeaderEpoch(1),
         fact: .committed([TouchedGroup(group: "g", committedOffset: Offset(4))], leftOutCount: 5)),
+    RotateScramCredential(user: "ann", .scramSHA256, label: "2", sampleCredential, validateOnly: true),
     TestPolicies(NewTopic(name: "t"), planned: [samplePolicy]), UnregisterBroker(one),
     UpdateFeatures([FeatureUpdate(name: "f", level: 2, direction: .unsafeDowngrade)], validateOnly: true),
 ]

@@ -121,7 +121,10 @@ extension AccessRefusal {
         case .tooManyEntries, .tooManyChanges, .tooManyUsers: .policyViolation
         case .invalidIterations, .malformedCredential: .unacceptableCredential
         case .notScram: .unsupportedSASLMechanism
-        case .unknownCredential: .resourceNotFound
+        case .notOneTopic, .invalidLabel: .invalidRequest
+        case .otherTopic: .unknownTopicID
+        case .tooManyCredentials, .otherSalt, .levelTooLowForSecondCredential: .policyViolation
+        case .unknownCredential, .unknownLabel: .resourceNotFound
         case .duplicateUser: .duplicateResource
         case .levelTooLow: .unsupportedVersion
         }

@@ -114,13 +114,13 @@ extension AdminService {
         guard identity.settings.accessPolicy != nil || client.proof != .none else {
             return ClientAccess(client: client, authorizer: nil)
         }
-        let (authorizer, isKnown) = await ask { $1(($0.authorizer, $0.knows(client))) }
-        guard isKnown else { throw .loggedOut(client) }
+        let (authorizer, hasEnded) = await ask { $1(($0.authorizer, $0.hasEnded(loginOf: client))) }
+        guard !hasEnded else { throw .loggedOut(client) }
         return ClientAccess(client: client, authorizer: authorizer)
     }
 
     /// Audits the refusal of a read-only method. A refused change is audited elsewhere, together with its details.
-    fileprivate func auditRefusal(of method: MethodDescriptor, _ client: ClientIdentity, _ refusal: RPCError) async {
+    func auditRefusal(of method: MethodDescriptor, _ client: ClientIdentity, _ refusal: RPCError) async {
         await ask { shard, reply in
             shard.audit(
                 AuditEvent(method.name, by: client, at: shard.wallClock, .denied, detail: refusal.message))

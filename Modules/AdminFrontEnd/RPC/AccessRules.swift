@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import ClusterSecurity
+internal import Primitives
 internal import WireProtocol
 
 extension AccessWord {
@@ -49,8 +50,9 @@ extension AccessControlEntry {
 }
 
 extension Admin.AccessRule {
-    init(_ entry: AccessControlEntry) {
+    init(_ entry: AccessControlEntry, _ topicID: TopicID? = nil) {
         self.init()
+        self.topicID = topicID
         resourceType = entry.pattern.kind.word
         resourceName = entry.pattern.name
         patternType = entry.pattern.match.word

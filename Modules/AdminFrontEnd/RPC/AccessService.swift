@@ -11,10 +11,10 @@ internal import WireProtocol
 extension AdminService {
     func accessList(_ request: Admin.AccessListRequest) async throws -> Admin.AccessListResponse {
         let filter = try AccessFilter(request.filter)
-        let (security, isEnforced) = await ask { $1(($0.image.security, $0.authorizer != nil)) }
+        let (image, isEnforced) = await ask { $1(($0.image, $0.authorizer != nil)) }
         return .with {
-            $0.rules = security.entries(filter).map { Admin.AccessRule($0) }
-            $0.isEnforced = isEnforced
+            $0.rules = image.security.entries(filter).map { Admin.AccessRule($0, image.security.topicID(of: $0)) }
+            ($0.isEnforced, $0.bindsRules) = (isEnforced, image.bindsAccessEntries)
         }
     }
 
@@ -25,42 +25,38 @@ extension AdminService {
         var removed: Set<AccessControlEntry> = []
         for validateOnly in Self.passes(request.validateOnly) {
             let outcome = try await command(
-                AlterAccessEntries(adding: added, removing: filters, validateOnly: validateOnly))
+                AlterAccessEntries(
+                    adding: added, boundTo: request.added.map(\.topicID), removing: filters, validateOnly: validateOnly)
+            )
             try outcome.added.forEach { try check($0) }
             removed = Set(try outcome.removed.flatMap { try check($0) })
         }
         return .with { $0.removed = removed.sorted().map { Admin.AccessRule($0) } }
     }
 
-    func userList() async -> Admin.UserListResponse {
+    func userList(_ request: Admin.UserListRequest) async -> Admin.UserListResponse {
         let security = await image().security
-        let members = security.roleMembers().map(\.member.name)
+        let users =
+            request.name.map { [.user($0)] }
+            ?? Set(security.users().map(Principal.user) + security.roleMembers().map(\.member)).sorted()
         return .with {
-            $0.users = Set(security.users() + members).sorted().map { name in
-                .with {
-                    $0.name = name
-                    $0.credentials = security.credentials(of: name).map { mechanism, credential in
-                        .with { ($0.mechanism, $0.iterations) = (mechanism.rawValue, credential.iterations) }
-                    }
-                    $0.roles = security.roles(of: .user(name))
-                }
-            }
+            $0.users = users.map { Admin.UserInfo($0, in: security) }
+                .filter { !$0.credentials.isEmpty || !$0.roles.isEmpty }
         }
     }
 
     func userAlter(_ request: Admin.UserAlterRequest) async throws -> Admin.UserAlterResponse {
-        guard let mechanism = SaslMechanism(rawValue: request.mechanism) else {
-            throw RPCError(
-                .invalidRequest, "'\(request.mechanism)' is not a valid mechanism",
-                remedy: "Use \(SaslMechanism.scram.map(\.rawValue).joined(separator: " or ")).")
-        }
-        let credential = ScramCredential(
-            salt: request.salt.array, iterations: request.iterations, storedKey: request.storedKey.array,
-            serverKey: request.serverKey.array)
-        let change = AlterScramCredentials.Change(
-            user: request.name, mechanism, request.iterations == 0 ? nil : credential)
+        let change = AlterScramCredentials.Change(user: request.name, try request.saslMechanism, request.credential)
         try await command(AlterScramCredentials([change], validateOnly: request.validateOnly))
             .forEach { try check($0) }
+        return Admin.UserAlterResponse()
+    }
+
+    func userRotate(_ request: Admin.UserAlterRequest) async throws -> Admin.UserAlterResponse {
+        let rotation = RotateScramCredential(
+            user: request.name, try request.saslMechanism, label: request.optionalLabel, request.credential,
+            validateOnly: request.validateOnly)
+        try check(try await command(rotation))
         return Admin.UserAlterResponse()
     }
 
@@ -86,6 +82,43 @@ extension AdminService {
         } catch {
             throw RPCError(kafka: error.kafkaCode, error.description)
         }
+    }
+}
+
+extension Admin.UserInfo {
+    fileprivate init(_ user: Principal, in security: SecurityImage) {
+        self.init()
+        (name, roles) = (user.name, security.roles(of: user))
+        credentials = security.credentials(of: user.name).map { mechanism, oldest in
+            .with {
+                ($0.mechanism, $0.iterations, $0.salt) = (
+                    mechanism.rawValue, oldest.iterations, SharedBytes(oldest.salt)
+                )
+                $0.labels = security.credentials(of: user.name, mechanism).map { $0.label ?? "" }
+            }
+        }
+    }
+}
+
+extension Admin.UserAlterRequest {
+    fileprivate var saslMechanism: SaslMechanism {
+        get throws(RPCError) {
+            if let known = SaslMechanism(rawValue: mechanism) { return known }
+            throw RPCError(
+                .invalidRequest, "'\(mechanism)' is not a valid mechanism",
+                remedy: "Use \(SaslMechanism.scram.map(\.rawValue).joined(separator: " or ")).")
+        }
+    }
+
+    fileprivate var optionalLabel: String? { label.isEmpty ? nil : label }
+
+    /// nil if the request asks for a removal.
+    fileprivate var credential: ScramCredential? {
+        guard iterations != 0 else { return nil }
+        var credential = ScramCredential(
+            salt: salt.array, iterations: iterations, storedKey: storedKey.array, serverKey: serverKey.array)
+        credential.label = optionalLabel
+        return credential
     }
 }
 

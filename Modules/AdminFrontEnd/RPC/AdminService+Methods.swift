@@ -27,7 +27,9 @@ extension AdminService {
         service = methods.service
         service.raw(Admin.authenticate) { [shards] call in shards[call.loop.index].authenticate(call) }
         service.raw(Clients.session) { [shards] call in
-            guard shards[call.loop.index].knows(call.client) else { return call.fail(.loggedOut(call.client)) }
+            guard !shards[call.loop.index].hasEnded(loginOf: call.client) else {
+                return call.fail(.loggedOut(call.client))
+            }
             SessionCall(call, shards: shards).begin()
         }
         return service
@@ -179,8 +181,10 @@ extension AdminService {
     private func registerAccess(in methods: inout GuardedMethods) {
         methods.on(Admin.accessList, .cluster(.describe)) { [self] request, _ in try await accessList(request) }
         methods.on(Admin.accessAlter, .cluster(.alter)) { [self] request, _ in try await accessAlter(request) }
-        methods.on(Admin.userList, .cluster(.describe)) { [self] _, _ in await userList() }
+        methods.on(Admin.userList, .cluster(.describe)) { [self] request, _ in await userList(request) }
         methods.on(Admin.userAlter, .cluster(.alter)) { [self] request, _ in try await userAlter(request) }
+        methods.on(Admin.userRotate, .cluster(.alter)) { [self] request, _ in try await userRotate(request) }
+        methods.on(Admin.auditAppend, .nothing) { [self] in try await auditAppend($0, from: $1.client) }
         methods.on(Admin.roleAlter, .cluster(.alter)) { [self] request, _ in try await roleAlter(request) }
     }
 }

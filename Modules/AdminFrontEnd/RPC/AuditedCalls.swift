@@ -175,7 +175,8 @@ extension Admin.AccessRule {
 
 extension Admin.UserAlterRequest: AuditedCall {
     var auditedParts: [AuditedPart] {
-        [AuditedPart("user:\(name)", iterations == 0 ? "credential removed" : "credential set")]
+        let credential = label.isEmpty ? "credential" : "credential '\(label)'"
+        return [AuditedPart("user:\(name)", "\(credential) \(iterations == 0 ? "removed" : "set")")]
     }
 }
 

@@ -11,12 +11,6 @@ internal import WireProtocol
 
 /// Logins over our own RPC: the same exchange as on SASL listeners, in calls of `Admin.authenticate`.
 extension BrokerShard {
-    /// Whether a client that has logged in could do so again now.
-    func knows(_ client: ClientIdentity) -> Bool {
-        guard case .sasl(let mechanism) = client.proof else { return true }
-        return knows(client.principal, by: mechanism)
-    }
-
     /// Handles one step of a caller's SASL exchange.
     func authenticate(_ call: RPCCall) {
         let request: Authentication.AuthenticateRequest
@@ -38,7 +32,7 @@ extension BrokerShard {
         guard mechanism.revealsSecret else {
             let step = server.receive(request.message.array, knowing: image.security)
             if case .challenge = step { call.exchange = server }
-            return proceed(LoginWorker.Answer(step: step), mechanism, call)
+            return proceed(LoginWorker.Answer(step: step, credential: server.credential), mechanism, call)
         }
         let isTaken = kafka.shared.logins?.receive(request.message.array, by: server, for: self) { shard, checked in
             shard.proceed(checked, mechanism, call)
@@ -49,8 +43,8 @@ extension BrokerShard {
     private func proceed(_ checked: LoginWorker.Answer, _ mechanism: SaslMechanism, _ call: RPCCall) {
         switch judge(checked, by: mechanism, of: call.client) {
         case .challenge(let message): call.respond(Payload(.answer(message, isComplete: false)))
-        case .loggedIn(let user, let message, let milliseconds):
-            call.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
+        case .loggedIn(let client, let message, let milliseconds):
+            call.loggedIn(as: client, forMilliseconds: milliseconds)
             call.respond(Payload(.answer(message, isComplete: true)))
         case .refused:
             // Every failure gets the same message, after a delay that slows down password guessing.

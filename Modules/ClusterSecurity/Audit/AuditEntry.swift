@@ -11,10 +11,19 @@ public struct AuditEntry: Codable, Hashable, Sendable {
         public var name: String
         /// `User` or `Role`, as in access rules.
         public var type: String
+        /// The id of a person's account in the portal.
+        public var uid: String?
     }
 
     public struct Actor: Codable, Hashable, Sendable {
         public var user: User
+        /// The portal in which a person acted; nil for a client of the broker.
+        public var invokedBy: String?
+
+        enum CodingKeys: String, CodingKey {
+            case user
+            case invokedBy = "invoked_by"
+        }
     }
 
     public struct Endpoint: Codable, Hashable, Sendable {
@@ -101,7 +110,11 @@ extension AuditEntry {
         typeID = kind.class * 100 + kind.activity
         action = AuditText.escaped(event.action)
         let principal = event.client.principal
-        actor = Actor(user: User(name: AuditText.escaped(principal.name), type: principal.kind.rawValue))
+        actor = Actor(
+            user: User(
+                name: AuditText.escaped(principal.name), type: principal.kind.rawValue,
+                uid: event.accountID.map { AuditText.escaped($0) }),
+            invokedBy: event.reporter.map { AuditText.escaped($0.name) })
         source = Endpoint(ip: AuditText.escaped(event.client.host), interface: event.client.listener)
         proof = event.client.proof.text
         resources = event.resources.map { text in
@@ -143,6 +156,7 @@ extension ClientIdentity.Proof {
         case .none: nil
         case .certificate: "certificate"
         case .sasl(let mechanism): mechanism.rawValue
+        case .portal: "portal"
         }
     }
 }

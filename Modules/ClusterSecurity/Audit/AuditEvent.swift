@@ -30,6 +30,10 @@ public struct AuditEvent: Hashable, Sendable {
     /// How often it happened, from `time` to `endTime`.
     public var count = 1
     public var endTime: Timestamp?
+    /// The portal that reported the action of a person, who is then the `client`.
+    public var reporter: Principal?
+    /// The id of that person's account, which outlives a change of address.
+    public var accountID: String?
 
     public init(
         _ action: String, by client: ClientIdentity, at time: Timestamp, on resources: [String] = [],

@@ -11,6 +11,7 @@ public struct AuditTally: Sendable {
         var host: String
         var action: String
         var outcome: AuditEvent.Outcome
+        var reporter: Principal?
     }
 
     fileprivate struct Count {
@@ -38,10 +39,10 @@ public struct AuditTally: Sendable {
         let isProved = event.client.proof != .none
         var source = Source(
             principal: isProved ? event.client.principal : nil, host: event.client.host, action: event.action,
-            outcome: event.outcome)
+            outcome: event.outcome, reporter: event.reporter)
         if counts[source] == nil, counts.count >= Self.sourceCountMax {
             (source.principal, source.host) = (nil, "")
-            event.client = ClientIdentity(host: "", listener: "")
+            (event.client, event.accountID) = (ClientIdentity(host: "", listener: ""), nil)
             event.detail = "from more clients than are told apart"
         }
         guard counts[source] != nil else {

@@ -25,6 +25,8 @@ public struct SaslServer: Sendable {
     public let mechanism: SaslMechanism
     private let nonce: String
     private var state = State.begun
+    /// The credential that the client has proved; nil until then, and for a token.
+    public private(set) var credential: ScramCredential.ID?
 
     /// - Parameter nonce: Printable text that cannot be guessed and is never used again.
     public init(_ mechanism: SaslMechanism, nonce: String) {
@@ -41,7 +43,7 @@ public struct SaslServer: Sendable {
         state = .over
         switch (last, mechanism) {
         case (.begun, .scramSHA256), (.begun, .scramSHA512): return beginScram(text, directory)
-        case (.waitingForProof(let proof), _): return proof.check(text)
+        case (.waitingForProof(let proof), _): return finishScram(text, proof)
         case (.begun, .plain): return checkPassword(text, directory)
         case (.begun, .oauthBearer): return readToken(text)
         case (.over, _): return refuse(nil, .malformed)
@@ -52,30 +54,42 @@ public struct SaslServer: Sendable {
 
     private mutating func beginScram(_ text: String, _ directory: SecurityImage) -> Step {
         guard let first = ScramProof.First(text) else { return refuse(nil, .malformed) }
-        // Compute the decoy for known users too, so that timing does not reveal whether the user exists.
-        let decoy = directory.decoy(for: first.user, mechanism)
-        let known = directory.credential(of: first.user, mechanism)
         let proof = ScramProof(
-            mechanism: mechanism, first: first, nonce: first.nonce + nonce, credential: known ?? decoy,
-            isKnown: known != nil)
+            mechanism: mechanism, first: first, nonce: first.nonce + nonce,
+            candidates: ScramCandidates(of: first.user, mechanism, in: directory))
         state = .waitingForProof(proof)
         return .challenge(Array(proof.challenge.utf8))
     }
 
+    private mutating func finishScram(_ text: String, _ proof: ScramProof) -> Step {
+        do throws(SaslRefusal) {
+            let (proved, message) = try proof.check(text)
+            credential = proved.id
+            return .authenticated(.user(proof.first.user), message: message)
+        } catch {
+            return refuse(proof.first.user, error)
+        }
+    }
+
     /// Checks a PLAIN message: authorization identity, user and password, separated by zero bytes.
-    private func checkPassword(_ text: String, _ directory: SecurityImage) -> Step {
+    private mutating func checkPassword(_ text: String, _ directory: SecurityImage) -> Step {
         let parts = text.split(separator: "\0", omittingEmptySubsequences: false).map { String($0) }
         guard parts.count == 3, !parts[1].isEmpty, !parts[2].isEmpty, parts[0].isEmpty || parts[0] == parts[1] else {
             return refuse(parts.count == 3 ? parts[1] : nil, .malformed)
         }
         let user = parts[1]
-        let known = directory.credentials(of: user).first
-        // Check an unknown user against a decoy, so that it takes as long as a wrong password.
-        let mechanism = known?.mechanism ?? SaslMechanism.scram.first(where: directory.shapes.hasSome) ?? .scramSHA256
-        let credential = known?.credential ?? directory.decoy(for: user, mechanism)
-        let isRight = credential.verifies(password: parts[2], mechanism)
-        guard known != nil else { return refuse(user, .unknownUser) }
-        return isRight ? .authenticated(.user(user), message: []) : refuse(user, .wrongSecret)
+        let mechanism =
+            directory.credentials(of: user).first?.mechanism
+            ?? SaslMechanism.scram.first(where: directory.shapes.hasSome) ?? .scramSHA256
+        let candidates = ScramCandidates(of: user, mechanism, in: directory)
+        let given = ScramCredential(
+            password: parts[2], salt: candidates.salt, iterations: candidates.iterations, mechanism)
+        do throws(SaslRefusal) {
+            credential = try candidates.match { _ in given.storedKey }.id
+            return .authenticated(.user(user), message: [])
+        } catch {
+            return refuse(user, error)
+        }
     }
 
     /// Parses an OAUTHBEARER message: `n,,` and then parts that each end with byte 1, one of them `auth=Bearer TOKEN`.

@@ -4,16 +4,27 @@ internal import Cryptography
 
 /// The stored form of a password: enough to verify it, but not enough to log in with (RFC 5802, section 3).
 public struct ScramCredential: Hashable, Sendable, Codable {
+    /// Tells one password of a user from the earlier and later ones. It derives from a secret, so it must not leave
+    /// the process.
+    public struct ID: Hashable, Sendable {
+        fileprivate let bits: UInt64
+    }
+
     public var salt: [UInt8]
     public var iterations: Int32
     public var storedKey: [UInt8]
     public var serverKey: [UInt8]
+    /// The name by which an administrator tells the two passwords of a user apart.
+    public var label: String?
 
     /// The minimum iteration count, as in Kafka.
     public static let iterationsMin: Int32 = 4_096
     /// More iterations would let any client that knows a user name keep a processor busy.
     public static let iterationsMax: Int32 = 16_384
     public static let saltByteCount = 24
+    /// A user can have two passwords for a mechanism, so that its clients can change over one by one. The challenge
+    /// names only one salt and iteration count, so the two share them.
+    public static let countMax = 2
 
     public init(salt: [UInt8], iterations: Int32, storedKey: [UInt8], serverKey: [UInt8]) {
         self.salt = salt
@@ -44,12 +55,7 @@ public struct ScramCredential: Hashable, Sendable, Codable {
     /// generator is unsuitable, because it also produces publicly visible ids.
     public var decoySecret: [UInt8] { HashFunction.sha256.hash(storedKey + serverKey) }
 
-    /// Whether the password is the one that this was derived from.
-    func verifies(password: String, _ mechanism: SaslMechanism) -> Bool {
-        let salted = mechanism.saltedPassword(password, salt: salt, iterations: iterations)
-        let key = mechanism.hash(mechanism.authenticationCode("Client Key", key: salted))
-        return constantTimeEqual(key, storedKey)
-    }
+    public var id: ID { ID(bits: storedKey.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }) }
 }
 
 extension SaslMechanism {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Cryptography
 internal import Text
 
 /// A SCRAM exchange between the server's challenge and the client's proof (RFC 5802, section 5).
@@ -38,28 +37,26 @@ struct ScramProof: Sendable {
     let first: First
     /// The client's nonce followed by the server's.
     let nonce: String
-    let credential: ScramCredential
-    let isKnown: Bool
+    let candidates: ScramCandidates
 
-    var challenge: String { "r=\(nonce),s=\(Base64.encode(credential.salt)),i=\(credential.iterations)" }
+    var challenge: String { "r=\(nonce),s=\(Base64.encode(candidates.salt)),i=\(candidates.iterations)" }
 
-    func check(_ text: String) -> SaslServer.Step {
-        func refuse(_ reason: SaslRefusal) -> SaslServer.Step { .refused(user: first.user, reason) }
+    /// - Returns: The credential that the client has proved, and the server's final message.
+    func check(_ text: String) throws(SaslRefusal) -> (credential: ScramCredential, message: [UInt8]) {
         // The proof is the last attribute and signs everything before it.
         guard let comma = text.utf8.lastIndex(of: UInt8(ascii: ",")), let message = ScramMessage(text[..<comma]),
             let binding = message[0, "c"], let nonce = message[1, "r"],
             let proof = ScramMessage(text[text.utf8.index(after: comma)...])?[0, "p"].flatMap(Base64.decodeCanonical),
             proof.count == mechanism.keyByteCount, binding == Base64.encode(Array(first.flags.utf8))
-        else { return refuse(.malformed) }
+        else { throw .malformed }
         // librdkafka before 2.6.1 prepends its own nonce a second time.
-        guard [self.nonce, first.nonce + self.nonce].contains(nonce) else { return refuse(.wrongNonce) }
+        guard [self.nonce, first.nonce + self.nonce].contains(nonce) else { throw .wrongNonce }
         let signed = "\(first.bare),\(challenge),\(text[..<comma])"
-        let signature = mechanism.authenticationCode(signed, key: credential.storedKey)
-        let clientKey = zip(proof, signature).map { $0 ^ $1 }
-        let isRight = constantTimeEqual(mechanism.hash(clientKey), credential.storedKey)
-        guard isKnown else { return refuse(.unknownUser) }
-        guard isRight else { return refuse(.wrongSecret) }
+        let credential = try candidates.match { candidate in
+            let signature = mechanism.authenticationCode(signed, key: candidate.storedKey)
+            return mechanism.hash(zip(proof, signature).map { $0 ^ $1 })
+        }
         let answer = Base64.encode(mechanism.authenticationCode(signed, key: credential.serverKey))
-        return .authenticated(.user(first.user), message: Array("v=\(answer)".utf8))
+        return (credential, Array("v=\(answer)".utf8))
     }
 }

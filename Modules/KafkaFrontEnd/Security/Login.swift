@@ -7,6 +7,7 @@ internal import Metadata
 internal import Primitives
 internal import Settings
 internal import Shard
+internal import Transport
 
 /// The authentication state of a connection to a SASL listener.
 struct Login {
@@ -51,7 +52,7 @@ struct Login {
 package enum LoginOutcome {
     case challenge([UInt8])
     /// - Parameter forMilliseconds: The lifetime of the session, or nil if it does not expire.
-    case loggedIn(Principal, [UInt8], forMilliseconds: Int64?)
+    case loggedIn(ClientIdentity, [UInt8], forMilliseconds: Int64?)
     case refused
 }
 
@@ -68,7 +69,7 @@ extension BrokerShard {
         guard mechanism.revealsSecret else {
             let step = server.receive(message, knowing: image.security)
             connection.login.exchange = .underWay(server)
-            return proceed(.init(step: step), mechanism, connection, answer)
+            return proceed(.init(step: step, credential: server.credential), mechanism, connection, answer)
         }
         connection.login.exchange = .checking
         let carried = LoopConfined((connection, answer), home: index)
@@ -87,8 +88,8 @@ extension BrokerShard {
         guard connection.isOpen else { return }
         switch judge(checked, by: mechanism, of: connection.client) {
         case .challenge(let message): answer(message)
-        case .loggedIn(let user, let message, let milliseconds):
-            connection.loggedIn(as: user, by: mechanism, forMilliseconds: milliseconds)
+        case .loggedIn(let client, let message, let milliseconds):
+            connection.loggedIn(as: client, forMilliseconds: milliseconds)
             answer(message)
         case .refused:
             connection.login.exchange = .none
@@ -115,12 +116,13 @@ extension BrokerShard {
         case .authenticated(let user, let message):
             // A connection cannot switch users, because its state was granted to the first one.
             guard client.proof == .none || client.principal == user else { return refuse(user.name, .otherUser) }
+            var proved = client
+            (proved.principal, proved.proof, proved.credential) = (user, .sasl(mechanism), checked.credential)
             // The credential may have gone since the exchange began.
-            guard knows(user, by: mechanism) else { return refuse(user.name, .unknownUser) }
-            (client.principal, client.proof) = (user, .sasl(mechanism))
+            guard !hasEnded(loginOf: proved) else { return refuse(user.name, .unknownUser) }
             kafka.metrics.loggedIn(by: mechanism, nil)
-            audit(AuditEvent(AuditEvent.login, by: client, at: wallClock))
-            return .loggedIn(user, message, forMilliseconds: sessionMilliseconds(checked.expiresAt))
+            audit(AuditEvent(AuditEvent.login, by: proved, at: wallClock))
+            return .loggedIn(proved, message, forMilliseconds: sessionMilliseconds(checked.expiresAt))
         case .refused(let user, let reason): return refuse(user, reason)
         case .token: preconditionFailure("nobody has checked the token")
         }
@@ -133,22 +135,14 @@ extension BrokerShard {
         return bound > 0 ? min(bound, left ?? bound) : left
     }
 
-    /// Whether the user still has a credential for `mechanism`. A token stays valid until it expires.
-    package func knows(_ user: Principal, by mechanism: SaslMechanism) -> Bool {
-        switch mechanism {
-        case .oauthBearer: true
-        case .plain: !image.security.credentials(of: user.name).isEmpty
-        case .scramSHA256, .scramSHA512: image.security.credential(of: user.name, mechanism) != nil
-        }
-    }
+    /// Whether the client's password has been replaced or removed. A token stays valid until it expires.
+    package func hasEnded(loginOf client: ClientIdentity) -> Bool { image.security.hasEnded(loginOf: client) }
 
-    /// Ends the connections of users whose credential is gone.
+    /// Ends the connections whose password has been replaced or removed.
     func reviewLogins() {
-        for connection in kafka.loggedInConnections.values {
-            guard case .sasl(let mechanism) = connection.client.proof,
-                !knows(connection.client.principal, by: mechanism)
-            else { continue }
-            connection.reject(.revoked)
+        for connection in kafka.loggedInConnections.values where hasEnded(loginOf: connection.client) {
+            connection.logOut()
         }
+        kafka.rpcServer?.dismissCallers(onLoop: index, where: hasEnded)
     }
 }

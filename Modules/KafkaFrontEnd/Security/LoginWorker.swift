@@ -15,11 +15,13 @@ internal import Transport
 package actor LoginWorker {
     package struct Answer: Sendable {
         var step: SaslServer.Step
+        /// The credential that the password matched.
+        var credential: ScramCredential.ID?
         /// When the verified token expires.
         var expiresAt: Timestamp?
 
-        package init(step: SaslServer.Step, expiresAt: Timestamp? = nil) {
-            (self.step, self.expiresAt) = (step, expiresAt)
+        package init(step: SaslServer.Step, credential: ScramCredential.ID? = nil, expiresAt: Timestamp? = nil) {
+            (self.step, self.credential, self.expiresAt) = (step, credential, expiresAt)
         }
     }
 
@@ -49,7 +51,7 @@ package actor LoginWorker {
     ) async -> Answer {
         var server = server
         let step = server.receive(message, knowing: directory)
-        guard case .token(let token) = step else { return Answer(step: step) }
+        guard case .token(let token) = step else { return Answer(step: step, credential: server.credential) }
         guard let tokens else { return Answer(step: .refused(user: nil, .invalidToken)) }
         do throws(SaslRefusal) {
             let user = try await tokens.check(token, at: now)

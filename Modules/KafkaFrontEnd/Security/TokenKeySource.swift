@@ -2,6 +2,7 @@
 
 internal import FoundationEssentials
 internal import HTTPCalls
+internal import Text
 
 /// The location of the keys that verify tokens (`sasl.oauthbearer.jwks.endpoint.url`). Clients cannot influence it.
 enum TokenKeySource {
@@ -25,7 +26,7 @@ enum TokenKeySource {
 
     func read() async throws -> [UInt8] {
         switch self {
-        case .file(let url): [UInt8](try Data(contentsOf: url))
+        case .file(let url): Array(try SavedText.decode([UInt8](Data(contentsOf: url))).utf8)
         // This trusts the system's certificate authorities, or those in SSL_CERT_FILE.
         case .server(let location): try await HTTPClient().read(location)
         }

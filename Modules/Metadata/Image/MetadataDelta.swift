@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 public import Primitives
 
 /// A partition that is new or has changed.
@@ -130,6 +131,7 @@ public struct MetadataDeltaRecorder: Sendable {
     private mutating func noteRemoval(of id: TopicID) {
         topics[id, default: []] = []
         if let name = old.topic(id)?.name { configs.insert(.topic(name)) }
+        if old.security.hasBoundEntries { hasOtherSecurity = true }
     }
 }
 

@@ -61,6 +61,7 @@ extension MetadataImage {
         catalog.ids[record.name] = record.id
         catalog.topics[record.id] = TopicImage(name: record.name, id: record.id, partitions: [])
         if let key = TopicName.collisionKey(of: record.name) { namesByCollisionKey[key] = record.name }
+        capitalizedNames.insert(record.name)
     }
 
     private mutating func create(_ record: PartitionRecord) throws(ReplayError) {
@@ -76,7 +77,7 @@ extension MetadataImage {
 
     private mutating func countPartitions(_ added: Int, of topic: String) {
         partitionCount += added
-        guard let tenant = QuotaEntity.tenant(of: topic) else { return }
+        guard let tenant = TopicNamespace.tenant(of: topic) else { return }
         let count = partitionCount(ofTenant: tenant) + added
         partitionCountsByTenant[tenant] = count == 0 ? nil : count
     }
@@ -139,6 +140,8 @@ extension MetadataImage {
         catalog.ids[topic.name] = nil
         configs[.topic(topic.name)] = nil
         if let key = TopicName.collisionKey(of: topic.name) { namesByCollisionKey[key] = nil }
+        capitalizedNames.remove(topic.name)
+        security.removeEntries(boundTo: id, named: topic.name)
         lossesByTopic[id] = nil
         countPartitions(-topic.partitions.count, of: topic.name)
         for (position, partition) in topic.partitions.enumerated() {

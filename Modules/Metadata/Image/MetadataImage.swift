@@ -44,7 +44,11 @@ public struct TopicCatalog: Equatable, Sendable {
     var topics: TreeDictionary<TopicID, TopicImage> = [:]
 
     /// - Complexity: O(1).
-    public func topic(named name: String) -> TopicImage? { ids[name].flatMap { topics[$0] } }
+    public func topic(named name: String) -> TopicImage? {
+        // Swift takes the Kelvin sign for a `K`, and access rules do not. Topic names are ASCII, so the length tells.
+        guard let id = ids[name], let topic = topics[id], topic.name.utf8.count == name.utf8.count else { return nil }
+        return topic
+    }
 
     /// - Complexity: O(1).
     public func topic(_ id: TopicID) -> TopicImage? { topics[id] }
@@ -70,6 +74,7 @@ public struct MetadataImage: Equatable, Sendable {
     var featureLevels: TreeDictionary<String, Int16> = [:]
     /// Names with `.` or `_`, by `TopicName.collisionKey`.
     var namesByCollisionKey: TreeDictionary<String, String> = [:]
+    var capitalizedNames = CapitalizedNames()
     /// An index of each broker's replicas, derived from the topics.
     var holdings: TreeDictionary<NodeID, BrokerHoldings> = [:]
     /// Partitions with a running reassignment, derived from the topics.
@@ -77,7 +82,7 @@ public struct MetadataImage: Equatable, Sendable {
     /// In the order they were recorded.
     var lossesByTopic: TreeDictionary<TopicID, [LossManifest]> = [:]
     var quotasByEntity: TreeDictionary<QuotaEntity, TreeDictionary<QuotaKey, Double>> = [:]
-    /// Partitions by `QuotaEntity.tenant(of:)`, derived from the topics.
+    /// Partitions by `TopicNamespace.tenant(of:)`, derived from the topics.
     var partitionCountsByTenant: TreeDictionary<String, Int> = [:]
     /// Access rules, roles and credentials.
     public internal(set) var security = SecurityImage()
@@ -105,6 +110,14 @@ public struct MetadataImage: Equatable, Sendable {
     /// The existing topic whose name equals `name` if `.` and `_` are treated as the same.
     package func topicName(collidingWith name: String) -> String? {
         TopicName.collisionKey(of: name).flatMap { namesByCollisionKey[$0] }
+    }
+
+    /// Another topic whose name differs from `name` only in letter case.
+    ///
+    /// - Complexity: O(1).
+    public func caseTwin(of name: String) -> String? {
+        let lowercased = topic(named: name.lowercased()).map { [$0.name] } ?? []
+        return (lowercased + capitalizedNames.spellings(of: name).prefix(2)).first { $0 != name }
     }
 
     /// All topics, sorted by name.
@@ -205,7 +218,7 @@ public struct MetadataImage: Equatable, Sendable {
         return quotas
     }
 
-    /// Partitions of all topics whose names begin with `tenant` and a dot.
+    /// Partitions of all topics in the tenant's namespace.
     ///
     /// - Complexity: O(1).
     public func partitionCount(ofTenant tenant: String) -> Int { partitionCountsByTenant[tenant] ?? 0 }

@@ -30,6 +30,9 @@ private enum RecordType: UInt32 {
     case decoySecretSet = 21
     case policySet = 22
     case policyRemoved = 23
+    case accessEntryBound = 24
+    case accessEntriesUnbound = 25
+    case scramCredentialAdded = 26
 }
 
 extension MetadataRecord {
@@ -84,6 +87,9 @@ extension MetadataRecord {
         case .security(.entryAdded): .accessEntryAdded
         case .security(.entryRemoved): .accessEntryRemoved
         case .security(.scramCredentialChanged): .scramCredentialChanged
+        case .security(.entryBound): .accessEntryBound
+        case .security(.entriesUnbound): .accessEntriesUnbound
+        case .security(.scramCredentialAdded): .scramCredentialAdded
         case .security(.roleGranted): .roleGranted
         case .security(.roleRevoked): .roleRevoked
         case .security(.decoySecretSet): .decoySecretSet
@@ -165,7 +171,18 @@ extension MetadataRecord {
                 try QuotaEntity(reading: fields), try QuotaKey(reading: fields), limit: try fields.quotaLimit())
         case .accessEntryAdded: .security(.entryAdded(try AccessControlEntry(reading: fields)))
         case .accessEntryRemoved: .security(.entryRemoved(try AccessControlEntry(reading: fields)))
-        case .scramCredentialChanged: .security(try SecurityRecord(readingCredential: fields))
+        case .accessEntryBound:
+            .security(.entryBound(try AccessControlEntry(reading: fields), to: try fields.topicID(8)))
+        case .accessEntriesUnbound: .security(.entriesUnbound)
+        case .scramCredentialChanged:
+            .security(
+                .scramCredentialChanged(
+                    user: try fields.text(1), try fields.mechanism(2),
+                    fields.has(3) ? try ScramCredential(reading: fields) : nil))
+        case .scramCredentialAdded:
+            .security(
+                .scramCredentialAdded(
+                    user: try fields.text(1), try fields.mechanism(2), try ScramCredential(reading: fields)))
         case .roleGranted: .security(.roleGranted(try fields.text(1), to: try fields.principal(2)))
         case .roleRevoked: .security(.roleRevoked(try fields.text(1), from: try fields.principal(2)))
         case .decoySecretSet: .security(.decoySecretSet(try fields.bytes(1)))

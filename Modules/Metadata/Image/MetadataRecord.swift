@@ -12,7 +12,7 @@ public enum MetadataRecord: Hashable, Sendable {
     case topicCreated(TopicRecord)
     case partitionCreated(PartitionRecord)
     case partitionChanged(PartitionChangeRecord)
-    /// The topic, its partitions and its configuration are gone.
+    /// The topic, its partitions, its configuration and the access rules that are bound to it are gone.
     case topicRemoved(TopicID)
     case configSet(ConfigResource, name: String, value: String)
     case configRemoved(ConfigResource, name: String)

@@ -7,30 +7,40 @@ extension SecurityRecord {
     func write(into fields: inout FieldWriter) {
         switch self {
         case .entryAdded(let entry), .entryRemoved(let entry): entry.write(into: &fields)
-        case .scramCredentialChanged(let user, let mechanism, let credential):
+        case .entryBound(let entry, let topic):
+            entry.write(into: &fields)
+            fields.id(8, high: topic.high, low: topic.low)
+        case .entriesUnbound: break
+        case .scramCredentialChanged(let user, let mechanism, nil):
             fields.text(1, user)
             fields.text(2, mechanism.rawValue)
-            guard let credential else { return }
-            fields.bytes(3, credential.salt)
-            fields.integer(4, credential.iterations)
-            fields.bytes(5, credential.storedKey)
-            fields.bytes(6, credential.serverKey)
+        case .scramCredentialChanged(let user, let mechanism, let credential?),
+            .scramCredentialAdded(let user, let mechanism, let credential):
+            fields.text(1, user)
+            fields.text(2, mechanism.rawValue)
+            credential.write(into: &fields)
         case .decoySecretSet(let secret): fields.bytes(1, secret)
         case .roleGranted(let role, let member), .roleRevoked(let role, let member):
             fields.text(1, role)
             fields.text(2, member.description)
         }
     }
+}
 
-    init(readingCredential fields: FieldReader) throws(DecodeError) {
-        guard let mechanism = SaslMechanism(rawValue: try fields.text(2)) else { throw fields.invalid(2, 0) }
-        var credential: ScramCredential?
-        if fields.has(3) {
-            credential = ScramCredential(
-                salt: try fields.bytes(3), iterations: try fields.integer(4), storedKey: try fields.bytes(5),
-                serverKey: try fields.bytes(6))
-        }
-        self = .scramCredentialChanged(user: try fields.text(1), mechanism, credential)
+extension ScramCredential {
+    fileprivate func write(into fields: inout FieldWriter) {
+        fields.bytes(3, salt)
+        fields.integer(4, iterations)
+        fields.bytes(5, storedKey)
+        fields.bytes(6, serverKey)
+        if let label { fields.text(7, label) }
+    }
+
+    init(reading fields: FieldReader) throws(DecodeError) {
+        self.init(
+            salt: try fields.bytes(3), iterations: try fields.integer(4), storedKey: try fields.bytes(5),
+            serverKey: try fields.bytes(6))
+        label = try fields.optionalText(7)
     }
 }
 
@@ -57,6 +67,11 @@ extension FieldReader {
     func principal(_ number: UInt32) throws(DecodeError) -> Principal {
         guard let principal = Principal(parsing: try text(number)) else { throw invalid(number, 0) }
         return principal
+    }
+
+    func mechanism(_ number: UInt32) throws(DecodeError) -> SaslMechanism {
+        guard let mechanism = SaslMechanism(rawValue: try text(number)) else { throw invalid(number, 0) }
+        return mechanism
     }
 
     /// Reads an enum that is stored as Kafka's numeric code.

@@ -49,7 +49,7 @@ extension BrokerShard {
         guard !tenants.isEmpty else { return [:] }
         var counts: [String: Int64] = [:]
         for partition in partitions.values where partition.isLeader {
-            guard let tenant = QuotaEntity.tenant(of: partition.topic), tenants.contains(tenant) else { continue }
+            guard let tenant = TopicNamespace.tenant(of: partition.topic), tenants.contains(tenant) else { continue }
             counts[tenant, default: 0] += partition.log.byteCount
         }
         return counts
@@ -74,7 +74,7 @@ extension BrokerShard {
 
     /// Why clients may not write to `topic` now; nil if they may.
     func storageExcess(of topic: String) -> StorageExcess? {
-        fullTenants.isEmpty ? nil : QuotaEntity.tenant(of: topic).flatMap { fullTenants[$0] }
+        fullTenants.isEmpty ? nil : TopicNamespace.tenant(of: topic).flatMap { fullTenants[$0] }
     }
 }
 
