@@ -152,6 +152,15 @@ def test_keys_are_exchanged_while_the_node_runs(guarded, provider):
     time.sleep(1.1)
 
 
+def test_a_token_for_some_audience_is_refused_where_none_is_expected(provider):
+    guarded = Guarded(provider, **{"sasl.oauthbearer.expected.audience": ""})
+    try:
+        assert not guarded.takes(provider.token("ann", aud="company-wiki"))
+        guarded.node.says("sasl.oauthbearer.expected.audience is not set")
+    finally:
+        guarded.node.close()
+
+
 def test_keys_come_by_https_from_whom_the_system_trusts(provider, tmp_path):
     server = KeyServer(provider, tmp_path)
     trusted = {"SSL_CERT_FILE": str(server.certificate)}

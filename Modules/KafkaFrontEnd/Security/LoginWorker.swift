@@ -31,10 +31,13 @@ package actor LoginWorker {
     private let shards: ShardSet
     /// Nil if token logins are not configured.
     private let tokens: TokenChecker?
+    private let expectsAudience: Bool
+    private let log: EventLog
     private let waitingCount = Atomic(0)
 
     package init(shards: ShardSet, settings: BrokerSettings, log: EventLog) {
-        self.shards = shards
+        (self.shards, self.log) = (shards, log)
+        expectsAudience = !settings[.tokenAudiences].isEmpty
         tokens = settings[.tokenKeysURL].map { address in
             TokenChecker(
                 TokenRules(settings), refreshMilliseconds: Int64(settings[.tokenKeysRefreshMilliseconds]),
@@ -57,6 +60,11 @@ package actor LoginWorker {
             let user = try await tokens.check(token, at: now)
             return Answer(step: .authenticated(.user(user.name), message: []), expiresAt: user.expiresAt)
         } catch {
+            if error == .wrongAudience, !expectsAudience {
+                log.error(
+                    "a token that names an audience is refused, because sasl.oauthbearer.expected.audience is not set",
+                    limitedBy: "token audience")
+            }
             return Answer(step: .refused(user: nil, error))
         }
     }
