@@ -40,7 +40,7 @@ final class MetricsAccess: Sendable {
     init(to node: some ObservedNode, host: String, _ settings: BrokerSettings) {
         self.node = node
         demandsLogin = settings[.adminEncrypted]
-        mapping = settings[.principalMapping]
+        mapping = settings.principalMapping
         strangers = NetworkAddress(host: host, port: 0).isLoopback ? .trusted : .unknown
     }
 

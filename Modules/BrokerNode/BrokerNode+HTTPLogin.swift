@@ -17,7 +17,7 @@ extension BrokerNode {
     public func authenticate(_ request: HTTPRequest) async -> ClientIdentity? {
         var request = request
         if !identity.settings.hasLogins { request.headers["authorization"] = nil }
-        return try? await request.client(mapping: identity.settings[.principalMapping], verify: user)
+        return try? await request.client(mapping: identity.settings.principalMapping, verify: user)
     }
 
     /// The user that a password or a token proves; nil if it is wrong. The login is counted and audited.

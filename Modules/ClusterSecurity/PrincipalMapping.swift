@@ -17,11 +17,14 @@ public struct PrincipalMapping: Sendable, Hashable {
     /// Uses every name unchanged, like the single rule `DEFAULT`.
     public static let wholeNames = PrincipalMapping(rules: [Rule(pattern: nil, replacement: "", letterCase: .asItIs)])
 
+    /// The spelling of the names that the rules see. With Kafka's, a backslash in a replacement escapes the next
+    /// character, as in Java.
+    public var spelling = CertificateName.Spelling.openssl
     private let rules: [Rule]
 
     private init(rules: [Rule]) { self.rules = rules }
 
-    /// - Returns: nil if a rule is malformed or there is none.
+    /// - Returns: nil if there is no rule, or one is malformed or refers to a named group that its pattern lacks.
     public init?(parsing text: String) {
         var rules: [Rule] = []
         var rest = Substring(text)
@@ -35,7 +38,8 @@ public struct PrincipalMapping: Sendable, Hashable {
                 guard rest.hasPrefix("RULE:") else { return nil }
                 rest = rest.dropFirst("RULE:".count)
                 guard let pattern = Self.part(&rest), let replacement = Self.part(&rest),
-                    (try? Regex(pattern)) != nil
+                    let expression = try? Regex(pattern),
+                    Self.groupNames(in: replacement).allSatisfy(expression.contains(captureNamed:))
                 else { return nil }
                 var letterCase = Case.asItIs
                 if rest.first == "L" || rest.first == "U" { letterCase = rest.removeFirst() == "L" ? .lower : .upper }
@@ -61,41 +65,73 @@ public struct PrincipalMapping: Sendable, Hashable {
         return nil
     }
 
-    /// The principal of a certificate; nil if no rule matches its name or the result is not a valid single user.
-    public func principal(ofCertificate name: String) -> Principal? {
-        let principal = user(ofCertificate: name).map(Principal.user)
-        return principal?.isOneUser == true ? principal : nil
+    /// The names in the `${name}` references of a replacement.
+    private static func groupNames(in replacement: String) -> [String] {
+        replacement.split(separator: "${", omittingEmptySubsequences: false).dropFirst()
+            .map { String($0.prefix { $0 != "}" }) }
+    }
+
+    /// Makes `client` the user of a certificate. A whole name is the same user in both spellings.
+    ///
+    /// - Returns: false, with `client` unchanged, if no rule matches or the result is not a valid single user.
+    public func identify(_ client: inout ClientIdentity, by name: CertificateName) -> Bool {
+        let (own, other) = spelling == .kafka ? (name.kafka, name.openssl) : (name.openssl, name.kafka)
+        guard let (user, rule) = firstMatch(of: own), Principal.user(user).isOneUser else { return false }
+        (client.principal, client.proof) = (.user(user), .certificate)
+        // A pattern was written for one spelling. Applied to the other, it could give the rights of a different user.
+        if rule.pattern == nil, other != own { client.alias = .user(other) }
+        return true
     }
 
     /// The user name that the first matching rule produces; nil if no rule matches.
     ///
     /// - Parameter name: A distinguished name in RFC 2253 form, such as `CN=orders,OU=shop,O=Example`.
-    public func user(ofCertificate name: String) -> String? {
+    public func user(ofCertificate name: String) -> String? { firstMatch(of: name)?.user }
+
+    private func firstMatch(of name: String) -> (user: String, rule: Rule)? {
         for rule in rules {
-            guard let pattern = rule.pattern else { return name }
+            guard let pattern = rule.pattern else { return (name, rule) }
             guard let expression = try? Regex(pattern), let match = name.wholeMatch(of: expression) else { continue }
-            let user = Self.fill(rule.replacement, from: match)
+            let user = fill(rule.replacement, from: match.output)
             return switch rule.letterCase {
-            case .asItIs: user
-            case .lower: user.lowercased()
-            case .upper: user.uppercased()
+            case .asItIs: (user, rule)
+            case .lower: (user.lowercased(), rule)
+            case .upper: (user.uppercased(), rule)
             }
         }
         return nil
     }
 
-    /// Substitutes the captured groups for `$1`, `$2` and so on.
-    private static func fill(_ replacement: String, from match: Regex<AnyRegexOutput>.Match) -> String {
+    /// Substitutes the captured groups for `$1`, `$2`, `${name}` and so on.
+    private func fill(_ replacement: String, from groups: AnyRegexOutput) -> String {
         var user = ""
         var rest = Substring(replacement)
         while let character = rest.popFirst() {
-            guard character == "$", let digit = rest.first?.wholeNumberValue else {
+            if character == "$", let group = Self.group(&rest, of: groups) {
+                user += group
+            } else if character == "\\", spelling == .kafka, let escaped = rest.popFirst() {
+                user.append(escaped)
+            } else {
                 user.append(character)
-                continue
             }
-            rest.removeFirst()
-            if digit < match.output.count { user += match.output[digit].substring ?? "" }
         }
         return user
+    }
+
+    /// Consumes the name or number that follows a `$`, and returns what that group captured; nil if neither follows.
+    private static func group(_ rest: inout Substring, of groups: AnyRegexOutput) -> Substring? {
+        if rest.first == "{" {
+            let name = rest.dropFirst().prefix { $0 != "}" }
+            rest = rest[name.endIndex...].dropFirst()
+            return groups[String(name)]?.substring ?? ""
+        }
+        guard var number = rest.first?.wholeNumberValue else { return nil }
+        rest.removeFirst()
+        // As in Java, further digits belong to the number as long as the pattern has such a group.
+        while let digit = rest.first?.wholeNumberValue, number * 10 + digit < groups.count {
+            number = number * 10 + digit
+            rest.removeFirst()
+        }
+        return number < groups.count ? groups[number].substring ?? "" : ""
     }
 }

@@ -97,15 +97,13 @@ package final class KafkaConnection: FrameHandler {
                 self?.reject(.notLoggedIn)
             }
         } else if let certificate = connection.certificate {
-            let mapping = shard.node.settings[.principalMapping]
-            guard let principal = mapping.principal(ofCertificate: certificate.name) else {
+            guard shard.node.settings.principalMapping.identify(&client, by: certificate.subject) else {
                 shard.audit(
                     AuditEvent(
                         AuditEvent.login, by: client, at: shard.wallClock, .failed,
                         detail: "ssl.principal.mapping.rules give no user for \(certificate.name)"))
                 return reject(.loginFailed)
             }
-            (client.principal, client.proof) = (principal, .certificate)
             shard.audit(AuditEvent(AuditEvent.login, by: client, at: shard.wallClock))
         }
     }

@@ -56,8 +56,7 @@ extension HTTPRequest {
             guard let login = HTTPLogin(header: header), let user = try await verify(login, client) else { return nil }
             (client.principal, client.proof) = (user, .sasl(login.mechanism))
         } else if let certificate {
-            guard let user = mapping.principal(ofCertificate: certificate.name) else { return nil }
-            (client.principal, client.proof) = (user, .certificate)
+            guard mapping.identify(&client, by: certificate.subject) else { return nil }
         }
         return client
     }

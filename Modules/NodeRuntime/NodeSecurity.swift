@@ -30,7 +30,7 @@ public struct NodeSecurity: Sendable {
         guard tls.certificate?.node?.role == role else { throw ForeignCertificate(role: role) }
         credentials = RPCCredentials(tls: encryption.isUsed ? tls : nil)
         server = RPCServerSecurity(
-            tls: tls, isRequired: encryption == .required, mapping: settings[.principalMapping])
+            tls: tls, isRequired: encryption == .required, mapping: settings.principalMapping)
     }
 }
 

@@ -30,12 +30,11 @@ public struct RPCServerSecurity: Sendable {
             return client
         }
         client.node = try tls?.role(of: peer, showing: certificate)
-        guard let user = mapping.principal(ofCertificate: certificate.name) else {
+        guard mapping.identify(&client, by: certificate.subject) else {
             throw RPCError(
                 .unauthorized, "the certificate of '\(certificate.name)' names no user",
                 remedy: "ssl.principal.mapping.rules of the node says which names do.")
         }
-        (client.principal, client.proof) = (user, .certificate)
         return client
     }
 

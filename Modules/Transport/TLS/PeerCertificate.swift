@@ -6,8 +6,7 @@ public import Primitives
 
 /// The details of a peer's certificate, which a trusted authority has signed.
 public struct PeerCertificate: Hashable, Sendable {
-    /// The subject name in RFC 2253 form: `CN=orders,OU=shop,O=Example`.
-    public let name: String
+    public let subject: CertificateName
     /// The cluster and role that the certificate names; nil for a client.
     public let node: NodeName?
     /// In hexadecimal digits, as `openssl x509` prints it.
@@ -15,12 +14,17 @@ public struct PeerCertificate: Hashable, Sendable {
     /// Name of the authority that signed it.
     public let issuer: String
     public let endsAt: Timestamp
+
+    /// The subject as messages show it: `CN=orders,OU=shop,O=Example`.
+    public var name: String { subject.openssl }
 }
 
 extension PeerCertificate {
     init(_ certificate: Certificate) {
+        let name = certificate.subject
         self.init(
-            name: certificate.subject.description, node: NodeName(certificate), serialNumber: certificate.serialNumber,
+            subject: CertificateName(openssl: name.description, kafka: name.javaDescription),
+            node: NodeName(certificate), serialNumber: certificate.serialNumber,
             issuer: certificate.issuer.description, endsAt: certificate.endsAt)
     }
 }
