@@ -50,6 +50,7 @@ class Check:
             self.stateful_set(name, one["spec"])
         for name, one in self.named("Deployment").items():
             self.workload(name, one["spec"])
+        self.images()
         self.quorum()
         self.monitoring()
         return self.problems
@@ -122,6 +123,12 @@ class Check:
                 allowed = {port["port"] for rule in policy["spec"]["ingress"] for port in rule["ports"]}
                 self.expect(allowed == ports, f"network policy {name} allows {allowed}, and there are {ports}")
 
+    def images(self) -> None:
+        """An overlay's image must reach every container. Kubernetes would pull any other from Docker Hub."""
+        pods = [one["spec"]["template"]["spec"] for one in self.documents if "template" in one.get("spec", {})]
+        images = {container["image"] for pod in pods for container in pod.get("initContainers", []) + pod["containers"]}
+        self.expect(len(images) == 1 and ":" in min(images), f"there is not one image with a tag, but {sorted(images)}")
+
     def quorum(self):
         count = self.named("StatefulSet")["myelin-controller"]["spec"]["replicas"]
         hosts = [f"myelin-controller-{index}.myelin-controller:9191" for index in range(count)]
@@ -134,13 +141,17 @@ class Check:
 
     def monitoring(self):
         """Each node is scraped once, under the job that the alerts look for, and the alerts are those that are tested."""
+        for name, service in self.named("Service").items():
+            labels = service["metadata"].get("labels", {})
+            self.expect(labels.get("app.kubernetes.io/name") == "myelin", f"no ServiceMonitor would select {name}")
+        nodes = sorted(self.named("StatefulSet") | self.named("Deployment"))
         for name, monitor in self.named("ServiceMonitor").items():
             ports = [endpoint["port"] for endpoint in monitor["spec"]["endpoints"]]
             scraped = [
                 service for service, one in self.named("Service").items()
                 if selects(monitor["spec"]["selector"]["matchLabels"], one["metadata"]["labels"])
                 for port in one["spec"]["ports"] if port["name"] in ports]
-            self.expect(sorted(scraped) == sorted(self.named("StatefulSet")), f"{name} scrapes the services {scraped}")
+            self.expect(sorted(scraped) == nodes, f"{name} scrapes the services {scraped}")
         for name, rule in self.named("PrometheusRule").items():
             tested = yaml.safe_load(ALERTS.read_text())["groups"]
             self.expect(rule["spec"]["groups"] == tested,

@@ -6,6 +6,15 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - portals.yaml
+labels:
+  - pairs:
+      app.kubernetes.io/name: myelin
+# The images of an overlay below this one do not reach the portals, so they take the brokers'.
+replacements:
+  - source: {kind: StatefulSet, name: myelin-broker, fieldPath: spec.template.spec.containers.0.image}
+    targets:
+      - select: {kind: Deployment, name: myelin-portal}
+        fieldPaths: [spec.template.spec.containers.0.image]
 configMapGenerator:
   - name: myelin-portal-settings
     literals:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What portals know is in the cluster's topic _portal; their own index is built again in a new pod.
+# All that portals know is in the cluster's topics, usage by day included. A new pod builds its folder again from them.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
