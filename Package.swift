@@ -341,7 +341,9 @@ let unitTests: [Target] = [
     tests("Groups", ["Primitives", "Groups"], exclude: ["Scenarios", "Vectors"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
-    tests("Transport", ["CShims", "Primitives", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
+    tests(
+        "Transport",
+        ["CShims", "Primitives", "Certificates", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),

@@ -54,7 +54,9 @@ extension DistinguishedName {
     private static func escaped(_ text: String) -> String {
         let scalars = Array(text.unicodeScalars)
         let isInner = { (scalar: Unicode.Scalar) in scalar != " " && scalar != "\r" }
-        let (first, last) = (scalars.firstIndex(where: isInner) ?? scalars.count, scalars.lastIndex(where: isInner) ?? 0)
+        let (first, last) = (
+            scalars.firstIndex(where: isInner) ?? scalars.count, scalars.lastIndex(where: isInner) ?? 0
+        )
         return scalars.enumerated().map { index, scalar in
             if scalar == "\0" { return "\\00" }
             let isEscaped = index < first || index > last || ",=+<>#;\"\\".unicodeScalars.contains(scalar)

@@ -14,7 +14,8 @@ struct CertificateNameTests {
     @Test("a subject is spelled as Java spells it, whatever its attributes, types and characters")
     func spellsAsJava() throws {
         let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Vectors/names")
-        let vectors = try JSONDecoder().decode([Vector].self, from: Data(contentsOf: folder.appending(path: "names.json")))
+        let vectors = try JSONDecoder().decode(
+            [Vector].self, from: Data(contentsOf: folder.appending(path: "names.json")))
         let names = try vectors.flatMap { try Certificate.all(in: $0.certificate) }.map(\.subject.javaDescription)
         #expect(names == vectors.map(\.java))
     }
