@@ -253,6 +253,19 @@ struct NodeTests {
         }
     }
 
+    @Test("a record that fits no request is refused as too large, and the producer goes on")
+    func largerThanAFrame() async throws {
+        try await withTopic(messageBytesMax: 2_000) { client, _ in
+            let producer = Producer(client)
+            let refusal = await #expect(throws: ClientError.self) {
+                try await producer.produce(record(String(repeating: "x", count: 20_000_000)))
+            }
+            #expect(refusal?.reason == .refused("MESSAGE_TOO_LARGE"))
+            #expect(try await producer.produce(record("small")).offset == Offset(0))
+            await producer.close()
+        }
+    }
+
     @Test("a record that is too large ends its transaction, and the next one is committed")
     func tooLargeInTransaction() async throws {
         try await withTopic(messageBytesMax: 2_000) { client, _ in

@@ -95,7 +95,7 @@ extension Producer {
         _ senders: inout [BatchProducer], _ byteCount: inout Int
     ) async throws(ClientError) {
         let (cluster, lane) = (cluster, lane)
-        let bytes = await Self.encode(batch)
+        let bytes = try await Self.encode(batch, for: partition)
         byteCount = bytes.count
         var request = request(bytes, for: partition)
         request.acks = ProducerSettings.Acknowledgement.all.rawValue

@@ -43,6 +43,8 @@ public struct ProducerSettings: Equatable, Sendable {
 public actor Producer {
     /// From version 12 on, a produce request adds its partition to the transaction implicitly (KIP-890).
     static let produceVersion: Int16 = 12
+    /// The highest `max.message.bytes` that a topic can have.
+    private static let encodedByteCountMax = 14 << 20
 
     let cluster: Cluster
     let settings: ProducerSettings
@@ -273,7 +275,7 @@ public actor Producer {
         _ builder: BatchBuilder, in partition: TopicPartition, until deadline: Deadline, _ byteCount: inout Int
     ) async throws(ClientError) -> Offset? {
         let (cluster, lane) = (cluster, lane)
-        let bytes = await Self.encode(builder)
+        let bytes = try await Self.encode(builder, for: partition)
         byteCount = bytes.count
         let request = request(bytes, for: partition)
         return try await retrying(
@@ -297,8 +299,18 @@ public actor Producer {
     }
 
     /// Builds and compresses off the actor, so that other partitions are not blocked.
-    @concurrent static func encode(_ builder: BatchBuilder) async -> SharedBytes {
-        builder.build(using: Compressor()).bytes
+    ///
+    /// - Throws: MESSAGE_TOO_LARGE if no topic can take the batch. The broker would not get to say so: a request that
+    ///   exceeds a frame ends the session, which looks like a failure that is worth retrying.
+    @concurrent static func encode(
+        _ builder: BatchBuilder, for partition: TopicPartition
+    ) async throws(ClientError) -> SharedBytes {
+        let bytes = builder.build(using: Compressor()).bytes
+        guard bytes.count > encodedByteCountMax else { return bytes }
+        let refusal = ClientError(
+            code: ErrorCode.messageTooLarge.rawValue, "\(partition)",
+            detail: "the batch has \(bytes.count) bytes, and no topic takes more than \(encodedByteCountMax)")
+        throw ClientError(refusal.reason, refusal.message, remedy: "Make records smaller, or compress them.")
     }
 
     func request(_ bytes: SharedBytes, for partition: TopicPartition) -> ProduceRequest {
