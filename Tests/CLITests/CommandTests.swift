@@ -25,7 +25,8 @@ struct CommandTests {
             #expect(
                 Set(topics[0].allKeys as? [String] ?? []) == [
                     "name", "topicId", "isInternal", "partitionCount", "replicationFactor", "recordCount", "byteCount",
-                    "cleanupPolicy", "underReplicatedPartitionCount",
+                    "cleanupPolicy", "underReplicatedPartitionCount", "offlinePartitionCount",
+                    "isRecordCountUpperBound",
                 ])
             #expect(topics[0]["byteCount"] as? Int == 300)
         }

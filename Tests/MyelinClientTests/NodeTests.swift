@@ -261,7 +261,8 @@ struct NodeTests {
                 try await producer.produce(record(String(repeating: "x", count: 20_000_000)))
             }
             #expect(refusal?.reason == .refused("MESSAGE_TOO_LARGE"))
-            #expect(try await producer.produce(record("small")).offset == Offset(0))
+            let next = try await producer.produce(record("small"))
+            #expect(next.offset == Offset(0))
             await producer.close()
         }
     }

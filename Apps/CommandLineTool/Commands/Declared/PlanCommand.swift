@@ -87,7 +87,9 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
             try await portal.make(change)
             // Print each change as it is made, so that the user sees what was done if a later one fails.
             guard outputOptions.output == .table else { continue }
-            for line in change.lines(on: context.terminal) { try context.console.print(line) }
+            // A reader that has left, such as head, must not end the run halfway.
+            for line in change.lines(on: context.terminal) { try? context.console.print(line) }
+            try? context.console.flush()
         }
         report.isApplied = true
         guard outputOptions.output == .table else { return try context.show(report, as: outputOptions.output) }

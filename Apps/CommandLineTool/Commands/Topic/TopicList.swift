@@ -10,8 +10,8 @@ struct TopicList: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "list", abstract: "Lists topics with their size.",
         discussion: """
-            RECORDS is the number of offsets between the beginning and the end of the topic: more than there are records \
-            where the topic is compacted or written to in transactions.
+            RECORDS counts offsets. It is marked with ≤ where some of them may have no record: in a compacted topic, and in \
+            a cluster that has had transactions, whose markers take offsets too.
 
             EXAMPLES:
               myelin topic list
@@ -72,12 +72,11 @@ struct TopicListReport: Report {
             .text("CLEANUP"), .text("STATE"),
         ])
         for topic in topics {
-            let missing = topic.underReplicatedPartitionCount
             table.add([
                 Cell(topic.name), "\(topic.partitionCount)", "\(topic.replicationFactor)",
-                Cell(topic.isCounted ? Units.count(topic.recordCount) : "-"),
+                Cell(topic.records),
                 Cell(topic.isCounted ? Units.bytes(topic.byteCount) : "-"), Cell(topic.cleanupPolicy),
-                missing == 0 ? Cell("ok", .good) : Cell("\(missing) under-replicated", .warning),
+                topic.state,
             ])
         }
         return table.lines(on: terminal)
@@ -88,14 +87,32 @@ extension Admin.TopicSummary {
     /// Whether all leaders have said what they have.
     var isCounted: Bool { recordCount >= 0 }
 
+    fileprivate var records: String {
+        guard isCounted else { return "-" }
+        return (isRecordCountUpperBound && recordCount > 0 ? "≤" : "") + Units.count(recordCount)
+    }
+
+    fileprivate var state: Cell {
+        // The broker counts offline partitions among the under-replicated ones.
+        let counts = [
+            (offlinePartitionCount, "offline"),
+            (underReplicatedPartitionCount - offlinePartitionCount, "under-replicated"),
+        ]
+        let troubles = counts.filter { $0.0 > 0 }.map { "\($0) \($1)" }
+        guard !troubles.isEmpty else { return Cell("ok", .good) }
+        return Cell(troubles.joined(separator: ", "), offlinePartitionCount > 0 ? .bad : .warning)
+    }
+
     var document: JSONValue {
         [
             "name": .string(name), "topicId": .topicID(topicID), "isInternal": .boolean(isInternal),
             "partitionCount": .integer(partitionCount), "replicationFactor": .integer(replicationFactor),
             "recordCount": isCounted ? .integer(recordCount) : .null,
+            "isRecordCountUpperBound": .boolean(isRecordCountUpperBound),
             "byteCount": isCounted ? .integer(byteCount) : .null,
             "cleanupPolicy": .string(cleanupPolicy),
             "underReplicatedPartitionCount": .integer(underReplicatedPartitionCount),
+            "offlinePartitionCount": .integer(offlinePartitionCount),
         ]
     }
 }
