@@ -108,7 +108,7 @@ let modules: [Target] = [
     module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
     module("ClusterSecurity", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("Governance", .on, ["Primitives"]),
-    module("Tenancy", .off, ["Primitives", "Text", "Governance", "OrderedCollections"]),
+    module("Tenancy", .off, ["Primitives", "Text", "ClusterSecurity", "Governance", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "DequeModule"]),
     module("Usage", .on, ["Primitives", "Text", "Metering"]),
     module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),
@@ -215,9 +215,9 @@ let modules: [Target] = [
         "PortalService", .off,
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
-            "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry", "Transport", "HTTPCalls", "TokenCheck",
-            "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI",
-            "Logging", "OrderedCollections",
+            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry", "Transport", "HTTPCalls",
+            "TokenCheck", "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore",
+            "PortalAPI", "Logging", "OrderedCollections",
         ]),
     module(
         "PortalWeb", .off,

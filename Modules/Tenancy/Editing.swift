@@ -16,27 +16,12 @@ extension Draft {
         return tenant
     }
 
-    /// Deletes a tenant, which must own no topics or applications.
-    public mutating func deleteTenant(_ name: String, by account: Account) throws {
-        let tenant = try tenant(name, for: account, as: .admin)
-        let applications = try all(ClientApplication.self, where: "tenant", is: name)
-        let topics = try all(OwnedTopic.self, where: "tenant", is: name)
-        guard applications.isEmpty, topics.isEmpty else {
-            throw TenancyRefusal.conflict(
-                "tenant '\(name)' has \(topics.count) topics and \(applications.count) applications: delete them before"
-            )
-        }
-        for member in try all(Member.self, where: "tenant", is: name) { delete(member) }
-        for webhook in try all(Webhook.self, where: "tenant", is: name) { delete(webhook) }
-        delete(tenant)
-    }
-
     /// Disables or enables an account, or changes its administrator status. A nil argument leaves that field unchanged.
     public mutating func editAccount(
         _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, by admin: Account
     ) throws -> Account {
         guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
-        guard var account = try find(Account.self, email.lowercased()) else {
+        guard var account = try find(Account.self, Account.id(of: email)) else {
             throw TenancyRefusal.notFound("account", name: email)
         }
         guard account.email != admin.email || isDisabled != true && isPlatformAdmin != false else {

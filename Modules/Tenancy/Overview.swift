@@ -18,15 +18,15 @@ extension Rows {
     public func overview(for account: Account) throws -> Overview {
         var overview = Overview()
         overview.memberships = try all(Member.self, where: "account", is: account.email)
-        let requests = try requests(for: account).filter { $0.state == .open }
+        let requests = try requests(for: account, openRequests)
         overview.toDecide = try requests.filter { try decides($0, account) }.reversed()
-        overview.asked = requests.filter { $0.createdBy == account.email }
+        overview.asked = requests.filter { account.isMeant(by: $0.createdBy, at: $0.createdAt) }
         for member in overview.memberships {
             if !overview.hasApplication {
-                overview.hasApplication = try !all(ClientApplication.self, where: "tenant", is: member.tenant).isEmpty
+                overview.hasApplication = try first(ClientApplication.self, matching: ["tenant": member.tenant]) != nil
             }
             if !overview.hasTopic {
-                overview.hasTopic = try !all(OwnedTopic.self, where: "tenant", is: member.tenant).isEmpty
+                overview.hasTopic = try first(OwnedTopic.self, matching: ["tenant": member.tenant]) != nil
             }
         }
         return overview
@@ -34,20 +34,27 @@ extension Rows {
 
     /// The requests made by the account or its tenants, and those that it decides, newest first.
     public func requests(for account: Account) throws -> [ApprovalRequest] {
-        let tenants = try all(Member.self, where: "account", is: account.email)
-        var found = try all(ApprovalRequest.self, where: "createdBy", is: account.email)
-        for member in tenants {
-            found += try all(ApprovalRequest.self, where: "tenant", is: member.tenant)
-            if member.role == .admin { found += try all(ApprovalRequest.self, where: "decider", is: member.tenant) }
-        }
-        if account.isPlatformAdmin { found += try all(ApprovalRequest.self, where: "decider", is: "") }
-        var seen: Set<String> = []
-        return found.filter { seen.insert($0.id).inserted }.sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) }
+        try requests(for: account) { try all(ApprovalRequest.self, where: $0, is: $1) }
     }
 
-    /// A tenant's members, sorted by email. The account must be at least a viewer of the tenant.
-    public func members(of tenant: String, for account: Account) throws -> [Member] {
+    private func requests(
+        for account: Account, _ lookUp: (_ member: String, _ value: String) throws -> [ApprovalRequest]
+    ) throws -> [ApprovalRequest] {
+        let tenants = try all(Member.self, where: "account", is: account.email)
+        var found = try lookUp("createdBy", account.email)
+        for member in tenants {
+            found += try lookUp("tenant", member.tenant)
+            if member.role == .admin { found += try lookUp("decider", member.tenant) }
+        }
+        if account.isPlatformAdmin { found += try lookUp("decider", "") }
+        var seen: Set<String> = []
+        return try found.filter { try seen.insert($0.id).inserted && sees($0, account) }
+            .sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) }
+    }
+
+    /// A tenant's members, invitations and groups, sorted. The account must be at least a viewer of the tenant.
+    public func members(of tenant: String, for account: Account) throws -> [RosterEntry] {
         try self.tenant(tenant, for: account, as: .viewer)
-        return try all(Member.self, where: "tenant", is: tenant)
+        return try roster(of: tenant)
     }
 }

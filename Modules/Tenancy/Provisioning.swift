@@ -35,9 +35,14 @@ public protocol ProvisionedRow: Row, Hashable {
     var state: ProvisioningState { get set }
     /// nil while no attempt has failed.
     var trouble: ProvisioningTrouble? { get set }
+
+    /// Copies what portals have noted in the stored row while they applied this one. Notes ask nothing of the cluster.
+    mutating func takeNotes(from current: Self)
 }
 
 extension ProvisionedRow {
+    public mutating func takeNotes(from current: Self) { trouble = current.trouble }
+
     /// Sets the state to provision next, and clears any retry delay from earlier failures.
     mutating func ask(for state: ProvisioningState) { (self.state, trouble) = (state, nil) }
 }
@@ -53,7 +58,7 @@ extension Draft {
             return done.state == .removing ? nil : rest
         }
         var expected = done
-        expected.trouble = current.trouble
+        expected.takeNotes(from: current)
         if current == expected {
             guard done.state != .removing else {
                 delete(current)

@@ -10,6 +10,8 @@ public struct TopicAccess: ProvisionedRow {
 
     public var environment: String
     public var topic: String
+    /// The grant ends with this topic. Nil until the portal has seen the topic in its cluster.
+    public var topicID: TopicID?
     /// The application's user name: `tenant.name`.
     public var application: String
     public var operation: Operation
@@ -20,7 +22,11 @@ public struct TopicAccess: ProvisionedRow {
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
 
-    public var id: String { "\(environment)/\(topic)/\(application)/\(operation.rawValue)" }
+    public var id: String { Self.id(environment, topic, application, operation) }
+
+    static func id(_ environment: String, _ topic: String, _ application: String, _ operation: Operation) -> String {
+        "\(environment)/\(topic)/\(application)/\(operation.rawValue)"
+    }
 }
 
 /// A request that needs the approval of a tenant's or the platform's administrators.
@@ -37,6 +43,8 @@ public struct ApprovalRequest: Row {
 
     public var id: String
     public var subject: Subject
+    /// Copies of the requested access's members, for the indexes. Nil if the request is for a topic.
+    public var topic, application: String?
     /// The tenant of the person who asks.
     public var tenant: String
     /// The tenant whose administrators decide; empty if the platform's administrators do.
@@ -73,17 +81,19 @@ extension Draft {
             throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "")
         }
         let access = TopicAccess(
-            environment: environment, topic: topic, application: application.user, operation: operation, request: id,
+            environment: environment, topic: topic, topicID: owned.topicID, application: application.user,
+            operation: operation, request: id,
             expiresAt: expiresAt)
         if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing {
             throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(topic)")
         }
-        let asked = try all(ApprovalRequest.self, where: "tenant", is: application.tenant)
-        if let open = asked.first(where: { $0.state == .open && $0.access?.id == access.id }) {
+        let asked = try openRequests(in: AccessScope(environment: environment, user: application.user, topic: topic))
+        if let open = asked.first(where: { $0.access?.operation == operation }) {
             throw TenancyRefusal.alreadyExists("open request", name: open.id)
         }
         var request = ApprovalRequest(
-            id: id, subject: .access(access), tenant: application.tenant, decider: owned.tenant,
+            id: id, subject: .access(access), topic: topic, application: application.user, tenant: application.tenant,
+            decider: owned.tenant,
             purpose: try text(purpose, "purpose", countMax: 1_000, example: "Reports of the day's sales"),
             createdBy: account.email, createdAt: now)
         put(request)
@@ -156,8 +166,15 @@ extension Draft {
             guard access.expiresAt.map({ $0 > now }) ?? true else {
                 throw TenancyRefusal.conflict("the access would have ended already: ask for it anew")
             }
+            // An earlier release left requests open whose topic was deleted outside the portal.
+            guard let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
+                request.concerns(topic)
+            else { throw TenancyRefusal.conflict("topic '\(access.topic)' was deleted since the request was made") }
             put(access)
         case .topic(let topic, _):
+            guard let tenant = try find(Tenant.self, topic.tenant), tenant.createdAt <= request.createdAt else {
+                throw TenancyRefusal.conflict("tenant '\(topic.tenant)' was deleted since the request was made")
+            }
             guard try find(OwnedTopic.self, topic.id) == nil else {
                 throw TenancyRefusal.alreadyExists("topic", name: topic.name)
             }
@@ -167,7 +184,7 @@ extension Draft {
     }
 
     /// Ends a request, and the access that it led to.
-    private mutating func end(
+    mutating func end(
         _ request: inout ApprovalRequest, _ state: ApprovalRequest.State, by account: Account?, reason: String?
     ) throws {
         if let asked = request.access, var access = try find(TopicAccess.self, asked.id), access.request == request.id {
@@ -201,18 +218,18 @@ extension Draft {
         }
     }
 
-    /// Revokes the matching grants and requests, because their application or topic is being deleted.
-    mutating func endAccess(
-        _ granted: [TopicAccess], asked: [ApprovalRequest], because reason: String, by account: Account,
-        where matches: (TopicAccess) -> Bool
-    ) throws {
-        for var access in granted where matches(access) {
-            access.ask(for: .removing)
-            put(access)
-        }
-        for var request in asked where request.state == .open || request.state == .approved {
-            guard let access = request.access, matches(access) else { continue }
-            try end(&request, .revoked, by: account, reason: reason)
+    /// Adds the members for the indexes to an open request of an earlier release.
+    public mutating func indexRequest(_ id: String) throws {
+        guard var request = try find(ApprovalRequest.self, id), let access = request.access else { return }
+        (request.topic, request.application) = (access.topic, access.application)
+        put(request)
+        if let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
+            request.concerns(topic)
+        {
+            request.decider = topic.tenant
+            put(request)
+        } else if request.isLive {
+            try end(&request, .revoked, by: nil, reason: "the topic was deleted")
         }
     }
 }
@@ -223,16 +240,32 @@ extension ApprovalRequest {
         guard case .access(let access) = subject else { return nil }
         return access
     }
+
+    /// Whether the request is for an access that is open or granted. Its two tenants then exist.
+    var isLive: Bool { access != nil && (state == .open || state == .approved) }
 }
 
 extension Rows {
     public func decides(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
-        try request.decider.isEmpty ? account.isPlatformAdmin : role(of: account, in: request.decider) == .admin
+        guard !request.decider.isEmpty else { return account.isPlatformAdmin }
+        return try role(of: account, in: request.decider, of: request, at: request.decidedAt) == .admin
     }
 
     /// A request is visible to its author, the members of the author's tenant, and its deciders.
     public func sees(_ request: ApprovalRequest, _ account: Account) throws -> Bool {
-        try decides(request, account) || request.createdBy == account.email
-            || role(of: account, in: request.tenant) != nil
+        try decides(request, account) || account.isMeant(by: request.createdBy, at: request.createdAt)
+            || role(of: account, in: request.tenant, of: request, at: request.createdAt) != nil
+    }
+
+    /// A request that has ended may be of an earlier tenant of the name.
+    private func role(
+        of account: Account, in tenant: String, of request: ApprovalRequest, at time: Timestamp?
+    ) throws -> TenantRole? {
+        guard let time, !request.isLive else { return try role(of: account, in: tenant) }
+        return try role(of: account, in: tenant, at: time)
+    }
+
+    func openRequests(where member: String, is value: String) throws -> [ApprovalRequest] {
+        try all(ApprovalRequest.self, matching: [member: value, "state": "open"], atMost: .max)
     }
 }

@@ -45,7 +45,28 @@ public struct ClusterQuota: ProvisionedRow {
     public static func id(_ environment: String, _ tenant: String) -> String { "\(environment)/\(tenant)" }
 }
 
+/// The quota that new tenants begin with. There is no such row if they are unlimited.
+struct DefaultQuota: Row {
+    static let kind = "default-quota"
+    static let onlyID = "tenants"
+
+    var limits: TenantQuota
+    var id: String { Self.onlyID }
+}
+
+extension Rows {
+    /// The quota of new tenants; nil if they are unlimited.
+    public func defaultQuota() throws -> TenantQuota? { try find(DefaultQuota.self, DefaultQuota.onlyID)?.limits }
+}
+
 extension Draft {
+    /// Sets the quota of the tenants that are created from now on. Only platform administrators may do this.
+    public mutating func setDefaultQuota(_ quota: TenantQuota, by account: Account) throws {
+        guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        try Self.check(limits: quota.produced, quota.consumed, quota.stored, quota.partitions)
+        if quota.isUnlimited { delete(DefaultQuota(limits: quota)) } else { put(DefaultQuota(limits: quota)) }
+    }
+
     /// Replaces a tenant's quota. Only platform administrators may do this.
     public mutating func setQuota(_ quota: TenantQuota, of tenant: String, by account: Account) throws {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }

@@ -16,7 +16,11 @@ public struct Tenant: Row {
     public var quota: TenantQuota?
     /// A further cap on both rates, in bytes per second; nil if there is none.
     public var slowedTo: Int64?
+    /// The environments in which nothing of others was found under the tenant's name. Nil if the name is the tenant's
+    /// everywhere, because a platform administrator or an earlier release created it.
+    public var checkedIn: [String]?
     public var createdBy: String
+    /// Tells the tenant from an earlier one of its name. It stays the same when a deleted tenant is brought back.
     public var createdAt: Timestamp
     public var id: String { name }
 }
@@ -34,7 +38,7 @@ public enum TenantRole: String, Codable, CaseIterable, Comparable, Sendable {
     private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
 }
 
-/// An account's role in a tenant. The account may be registered later.
+/// An account's role in a tenant.
 public struct Member: Row {
     public static let kind = "member"
 
@@ -42,6 +46,10 @@ public struct Member: Row {
     /// Email of the account.
     public var account: String
     public var role: TenantRole
+    /// Whether the account joined by an invitation link of this tenant, which proves its address here.
+    public var isVouchedFor: Bool?
+    /// Set while a group of the identity provider gives the role.
+    public var byGroup: GroupGrant?
     public var id: String { Self.id(tenant, account) }
 
     static func id(_ tenant: String, _ account: String) -> String { "\(tenant)/\(account)" }
@@ -70,17 +78,30 @@ extension Rows {
 }
 
 extension Draft {
-    /// Creates a tenant with `account` as its administrator.
+    /// Creates a tenant with `account` as its administrator, or brings the account's deleted tenant back.
+    ///
+    /// - Parameter checkedIn: See `Tenant.checkedIn`.
     public mutating func createTenant(
-        _ name: String, costCentre: String = "", contact: String = "", by account: Account
+        _ name: String, costCentre: String = "", contact: String = "", checkedIn: [String]? = nil, by account: Account
     ) throws -> Tenant {
         try Self.check(name: name, "name", example: "payments")
         guard try find(Tenant.self, name) == nil else { throw TenancyRefusal.alreadyExists("tenant", name: name) }
-        let tenant = Tenant(
-            name: name,
-            costCentre: try text(costCentre, "costCentre", countMax: 100, example: "4711", isOptional: true),
-            contact: try text(contact, "contact", countMax: 200, example: "#payments", isOptional: true),
+        let costCentre = try text(costCentre, "costCentre", countMax: 100, example: "4711", isOptional: true)
+        let contact = try text(contact, "contact", countMax: 200, example: "#payments", isOptional: true)
+        var tenant = Tenant(
+            name: name, costCentre: costCentre, contact: contact, quota: try defaultQuota(), checkedIn: checkedIn,
             createdBy: account.email, createdAt: now)
+        if let deleted = try find(DeletedTenant.self, name) {
+            guard deleted.mayBeRevived(by: account) else {
+                throw TenancyRefusal.conflict(
+                    "'\(name)' is the name of a deleted tenant: its administrators can bring it back, "
+                        + "and a platform administrator can free the name")
+            }
+            tenant = deleted.tenant
+            if !costCentre.isEmpty { tenant.costCentre = costCentre }
+            if !contact.isEmpty { tenant.contact = contact }
+            delete(deleted)
+        }
         put(tenant)
         put(Member(tenant: name, account: account.email, role: .admin))
         return tenant
@@ -91,18 +112,10 @@ extension Draft {
         _ role: TenantRole?, of email: String, in tenant: String, by account: Account
     ) throws {
         try self.tenant(tenant, for: account, as: .admin)
-        let email = try Self.normalized(email: email)
-        let admins = try all(Member.self, where: "tenant", is: tenant).filter { $0.role == .admin }
-        guard role == .admin || admins.contains(where: { $0.account != email }) else {
-            throw TenancyRefusal.conflict(
-                "'\(email)' is the last administrator of '\(tenant)': name another one before")
-        }
         if let role {
-            put(Member(tenant: tenant, account: email, role: role))
-        } else if let member = try find(Member.self, Member.id(tenant, email)) {
-            delete(member)
+            try admit(email: email, to: tenant, as: role)
         } else {
-            throw TenancyRefusal.notFound("member", name: email)
+            try dismiss(email: email, from: tenant)
         }
     }
 

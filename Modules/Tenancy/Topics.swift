@@ -14,8 +14,12 @@ public struct OwnedTopic: ProvisionedRow {
     public var environment: String
     /// The full topic name, as in the cluster.
     public var name: String
+    /// The cluster's id of the topic; nil until the portal has seen the topic there.
+    public var topicID: TopicID?
     /// The owning tenant; empty if unknown.
     public var tenant: String
+    /// The tenant that the name points to, if another one owns the topic.
+    public var takenFrom: String?
     public var description: String
     public var classification = Classification.internal
     /// The JSON fields of its records whose values the portal's pages hide.
@@ -35,6 +39,15 @@ public struct OwnedTopic: ProvisionedRow {
     public var id: String { Self.id(environment, name) }
 
     public static func id(_ environment: String, _ name: String) -> String { "\(environment)/\(name)" }
+
+    public mutating func takeNotes(from current: OwnedTopic) {
+        (trouble, topicID) = (current.trouble, topicID ?? current.topicID)
+    }
+
+    mutating func give(to owner: String) {
+        let claimant = NameClaim.tenant(ofTopic: name)
+        (tenant, takenFrom) = (owner, owner.isEmpty || owner == claimant ? nil : claimant)
+    }
 }
 
 /// A requested change to a topic. A nil field is left unchanged.
@@ -58,6 +71,7 @@ public struct TopicPlan: Hashable, Sendable {
     public var settings: [String: String] = [:]
     public var description = ""
     public var classification = OwnedTopic.Classification.internal
+    public var maskedFields: [String] = []
 
     public init(name: String) { self.name = name }
 }
@@ -77,12 +91,20 @@ extension Draft {
         let topic = OwnedTopic(
             environment: environment, name: "\(tenant).\(name)", tenant: tenant,
             description: try text(plan.description, "description", countMax: 1_000, example: "", isOptional: true),
-            classification: plan.classification, partitionCount: plan.partitionCount, settings: plan.settings,
+            classification: plan.classification, maskedFields: try Self.checked(masks: plan.maskedFields),
+            partitionCount: plan.partitionCount, settings: plan.settings,
             createdBy: account.email, createdAt: now)
         guard try find(OwnedTopic.self, topic.id) == nil else {
             throw TenancyRefusal.alreadyExists("topic", name: topic.name)
         }
         return topic
+    }
+
+    private static func checked(masks fields: [String]) throws(TenancyRefusal) -> [String] {
+        guard fields.count <= 100, fields.allSatisfy({ !$0.isEmpty && $0.utf8.count <= 200 }) else {
+            throw .invalid(field: "maskedFields", "has to have at most 100 names of members", validValue: "email")
+        }
+        return fields
     }
 
     private static func check(settings: [String: String], of tenant: String) throws(TenancyRefusal) {
@@ -100,7 +122,8 @@ extension Draft {
         return topic
     }
 
-    /// Assigns an existing topic to a tenant. Only platform administrators may do this.
+    /// Assigns an existing topic to a tenant, which then decides on its grants and open requests. Only platform
+    /// administrators may do this.
     public mutating func adoptTopic(
         _ name: String, of tenant: String, in environment: String, description: String, by account: Account
     ) throws -> OwnedTopic {
@@ -111,9 +134,13 @@ extension Draft {
             ?? OwnedTopic(
                 environment: environment, name: name, tenant: tenant, description: "", state: .ready,
                 createdBy: account.email, createdAt: now)
-        topic.tenant = tenant
+        guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        if topic.tenant != tenant { try endRetirement(of: topic, because: "its owner has changed") }
+        topic.give(to: tenant)
+        topic.settings["myelin.owner"] = nil
         topic.description = try text(description, "description", countMax: 1_000, example: "", isOptional: true)
         put(topic)
+        try passAccess(to: topic)
         return topic
     }
 
@@ -127,13 +154,7 @@ extension Draft {
             topic.description = try text(description, "description", countMax: 1_000, example: "", isOptional: true)
         }
         if let classification = edit.classification { topic.classification = classification }
-        if let fields = edit.maskedFields {
-            guard fields.count <= 100, fields.allSatisfy({ !$0.isEmpty && $0.utf8.count <= 200 }) else {
-                throw TenancyRefusal.invalid(
-                    field: "maskedFields", "has to have at most 100 names of members", validValue: "email")
-            }
-            topic.maskedFields = fields
-        }
+        if let fields = edit.maskedFields { topic.maskedFields = try Self.checked(masks: fields) }
         try Self.check(settings: edit.settings, of: topic.tenant)
         if edit.partitionCount != nil || !edit.settings.isEmpty {
             topic.partitionCount = edit.partitionCount ?? topic.partitionCount
@@ -152,38 +173,12 @@ extension Draft {
     }
 
     /// Like `deleteTopic`, for a caller that has checked the account's role.
-    mutating func remove(_ topic: OwnedTopic, by account: Account) throws -> OwnedTopic {
+    mutating func remove(_ topic: OwnedTopic, by account: Account?) throws -> OwnedTopic {
         var topic = topic
         topic.ask(for: .removing)
         put(topic)
-        try endAccess(
-            try all(TopicAccess.self, where: "topic", is: topic.name),
-            asked: try all(ApprovalRequest.self, where: "decider", is: topic.tenant),
-            because: "the topic was deleted", by: account
-        ) { $0.topic == topic.name && $0.environment == topic.environment }
+        try endAccess(to: topic, because: "the topic was deleted", by: account)
         return topic
-    }
-
-    /// Makes a row for a topic that was found in the cluster.
-    ///
-    /// - Parameter owner: The topic's `myelin.owner` setting. If it names no tenant, the topic's name prefix is tried.
-    public mutating func catalogTopic(_ name: String, owner: String?, in environment: String) throws {
-        guard try find(OwnedTopic.self, OwnedTopic.id(environment, name)) == nil else { return }
-        let prefix = name.prefix { $0 != "." }
-        let tenant = try [owner, prefix.count < name.count ? String(prefix) : nil].compactMap { $0 }
-            .first { try find(Tenant.self, $0) != nil }
-        put(
-            OwnedTopic(
-                environment: environment, name: name, tenant: tenant ?? "", description: "", state: .ready,
-                createdBy: "", createdAt: now))
-    }
-
-    /// Removes the row of a discovered topic that the cluster no longer has, unless a user has described it.
-    public mutating func uncatalogTopic(_ name: String, in environment: String) throws {
-        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)), topic.createdBy.isEmpty,
-            topic.description.isEmpty, topic.state == .ready
-        else { return }
-        delete(topic)
     }
 }
 

@@ -121,6 +121,10 @@ class World:
             topic = self.thing("topic", path, actor)
             assert self.admin.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'}).status_code == 201
             return {"part": "value", "version": 1}[name]
+        if path.startswith("/deleted-tenants"):
+            tenant = tenant_of(self.admin)
+            assert self.admin.call("DELETE", f"tenants/{tenant}").ok
+            return tenant
         if name == "token":
             account = self.actors[actor] if actor != "anonymous" else self.admin
             return account.post("tokens", {"email": account.email, "password": PASSWORD}).json()["token"].split("_")[1]

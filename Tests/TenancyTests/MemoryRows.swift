@@ -13,7 +13,9 @@ struct MemoryRows: Rows {
 
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
         rows.values.compactMap { $0 as? R }.filter { row in
-            Mirror(reflecting: row).children.contains { $0.label == member && "\($0.value)" == value }
+            Mirror(reflecting: row).children.contains {
+                $0.label == member && ($0.value as? String ?? "\($0.value)") == value
+            }
         }.sorted { $0.id < $1.id }
     }
 

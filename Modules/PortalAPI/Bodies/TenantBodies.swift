@@ -4,6 +4,7 @@ package import Tenancy
 package import Text
 
 extension TenantRole: Choice {}
+extension RosterEntry.Standing: Choice {}
 
 package struct NewTenant: APIBody {
     package var name: String
@@ -81,15 +82,22 @@ package struct Quota: APIBody {
 }
 
 package struct MemberView: APIBody {
+    /// An email address, or `group:NAME` for a group of the identity provider.
     package var email: String
     package var role: TenantRole
+    package var standing: RosterEntry.Standing?
+    /// For a group: the accounts that have their role through it.
+    package var accounts: [String]?
 
-    package init(email: String, role: TenantRole) {
+    package init(email: String, role: TenantRole, standing: RosterEntry.Standing? = nil, accounts: [String]? = nil) {
         self.email = email
         self.role = role
+        self.standing = standing
+        self.accounts = accounts
     }
 
-    package static let example = MemberView(email: "ann@example.com", role: .admin)
+    package static let example = MemberView(
+        email: "group:payments", role: .admin, standing: .group, accounts: ["ann@example.com"])
     package static let schemaName = "Member"
 }
 

@@ -14,26 +14,29 @@ package struct NewTopic: APIBody {
     package var settings: [String: SettingText]?
     package var description: String?
     package var classification: OwnedTopic.Classification?
+    /// Fields of records whose values the portal hides.
+    package var maskedFields: [String]?
     package var environment: String?
 
     package init(
         name: String, partitions: Int32? = nil, settings: [String: SettingText]? = nil, description: String? = nil,
-        classification: OwnedTopic.Classification? = nil, environment: String? = nil
+        classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil, environment: String? = nil
     ) {
         self.name = name
         self.partitions = partitions
         self.settings = settings
         self.description = description
         self.classification = classification
+        self.maskedFields = maskedFields
         self.environment = environment
     }
 
     package static let example = NewTopic(
         name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
-        classification: .internal, environment: "production")
+        classification: .internal, maskedFields: ["email"], environment: "production")
     package static let rules: [String: JSONValue] = [
         "name": ["pattern": "^[a-z][a-z0-9.-]{0,119}[a-z0-9]$"], "description": .text(1_000),
-        "partitions": ["minimum": 1, "maximum": 10_000],
+        "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
     ]
 
 }

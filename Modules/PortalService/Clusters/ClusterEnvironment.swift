@@ -45,14 +45,6 @@ package struct ClusterEnvironment: Sendable {
         await client.close()
         await admin.close()
     }
-
-    /// Describes the first topic or user of the cluster whose name has the prefix; nil if there is none.
-    func firstName(beginningWith prefix: String) async throws -> String? {
-        if let topic = try await admin.topics().first(where: { $0.name.hasPrefix(prefix) }) {
-            return "topic '\(topic.name)'"
-        }
-        return try await admin.users().first { $0.name.hasPrefix(prefix) }.map { "user '\($0.name)'" }
-    }
 }
 
 // MARK: Keys

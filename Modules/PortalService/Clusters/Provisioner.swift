@@ -6,23 +6,42 @@ package import Tenancy
 package protocol Provisionable: ProvisionedRow {
     /// Brings the cluster to the state that the row describes. Must be idempotent.
     func apply(to environment: ClusterEnvironment) async throws
+
+    /// The access rules that depend on the row; nil if none do. They are settled after `apply`.
+    var accessScope: AccessScope? { get }
+}
+
+extension Provisionable {
+    package var accessScope: AccessScope? { nil }
 }
 
 /// Applies the portal's rows to the clusters.
 struct Provisioner: Sendable {
-    let store: TenancyStore
+    private(set) var store: TenancyStore
     let environments: [ClusterEnvironment]
+
+    init(store: TenancyStore, environments: [ClusterEnvironment]) {
+        self.store = store
+        // A request's conditions are for its decision, not for what the portal notes about the clusters before it.
+        self.store.terms = nil
+        self.environments = environments
+    }
 
     /// Applies a row to its cluster, and applies it again if the row changed in the meantime.
     ///
     /// - Parameter row: The version that the caller just read or wrote.
     /// - Throws: `ClusterTrouble.delayed`. The row then records the reason, and the portals' workers retry.
     func settle<R: Provisionable>(_ row: R) async throws {
-        guard let environment = environments.first(where: { $0.name == row.environment }) else { return }
+        guard let environment = environments.first(where: { $0.name == row.environment }) else {
+            // The environment was removed from the settings, so only the row can be deleted.
+            if row.state == .removing { _ = try await store.change { try $0.confirm(row) } }
+            return
+        }
         var next: R? = row.state == .ready ? nil : row
         while let row = next {
             do {
                 try await row.apply(to: environment)
+                if let scope = row.accessScope { try await settleAccess(scope, in: environment) }
             } catch {
                 try Task.checkCancellation()
                 let reason = "\(error)"

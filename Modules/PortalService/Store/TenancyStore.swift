@@ -27,6 +27,9 @@ package struct TenancyStore: Sendable {
         try await table.read { try body(StoredRows(rows: $0)) }
     }
 
+    /// Waits until reads see every change that any portal has made so far.
+    func catchUp() async throws { try await table.catchUp() }
+
     /// Runs `decide` on the current rows and writes its changes atomically.
     package func change<Answer: Sendable>(
         _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer

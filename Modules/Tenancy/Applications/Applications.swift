@@ -97,11 +97,7 @@ extension Draft {
         var application = try application(user, in: environment, for: account, as: .admin)
         application.ask(for: .removing)
         put(application)
-        try endAccess(
-            try all(TopicAccess.self, where: "application", is: user),
-            asked: try all(ApprovalRequest.self, where: "tenant", is: application.tenant),
-            because: "the application was deleted", by: account
-        ) { $0.application == user && $0.environment == environment }
+        try endAccess(of: application, by: account)
         return application
     }
 }

@@ -52,7 +52,7 @@ extension Draft {
             throw TenancyRefusal.alreadyExists("topic", name: name)
         }
         // The entry reserves the name. It is not provisioned, because the archive says how to create the topic.
-        (topic.state, topic.createdBy, topic.createdAt) = (.ready, account.email, now)
+        (topic.state, topic.topicID, topic.createdBy, topic.createdAt) = (.ready, nil, account.email, now)
         put(topic)
         return try move(retirement, to: .restoring)
     }
@@ -128,6 +128,14 @@ extension Draft {
         }
     }
 
+    /// Ends the retirement that a topic is in, if any.
+    mutating func endRetirement(of topic: OwnedTopic, because reason: String) throws {
+        for retirement in try retirements(of: topic.name, in: topic.environment)
+        where Retirement.Step.watched.contains(retirement.step) {
+            _ = try keep(retirement, because: reason)
+        }
+    }
+
     private mutating func advance(_ retirement: Retirement) throws -> Retirement {
         var retirement = retirement
         switch retirement.step {
@@ -136,11 +144,10 @@ extension Draft {
         case .hidden: return try move(retirement, to: .archiving)
         case .archiving:
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(retirement.environment, retirement.topic)),
-                topic.tenant == retirement.tenant, topic.state == .ready,
-                let account = try find(Account.self, retirement.createdBy)
+                topic.tenant == retirement.tenant, topic.state == .ready
             else { return try keep(retirement, because: "its owner or its settings have changed") }
             retirement.entry = topic
-            _ = try remove(topic, by: account)
+            _ = try remove(topic, by: try find(Account.self, retirement.createdBy))
             return try move(retirement, to: .deleted)
         case .restoring: preconditionFailure("retirement \(retirement.id) is due while it restores")
         case .deleted, .restored, .kept:

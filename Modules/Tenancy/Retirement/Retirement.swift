@@ -127,8 +127,7 @@ extension Rows {
 
     /// The account's role in the retirement's tenant. A later tenant of the same name does not inherit the archive.
     public func role(of account: Account, in retirement: Retirement) throws -> TenantRole? {
-        let isSameTenant = try find(Tenant.self, retirement.tenant).map { $0.createdAt <= retirement.createdAt }
-        return try isSameTenant == true || account.isPlatformAdmin ? role(of: account, in: retirement.tenant) : nil
+        try role(of: account, in: retirement.tenant, at: retirement.createdAt)
     }
 
     /// The topic's latest retirement among those in `steps` for which the account has the `needed` role.

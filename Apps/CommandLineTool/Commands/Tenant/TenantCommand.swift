@@ -16,7 +16,8 @@ struct TenantCommand: ParsableCommand {
             """,
         subcommands: [
             TenantList.self, TenantCreate.self, TenantDescribe.self, TenantAlter.self, TenantMembers.self,
-            TenantQuota.self, TenantDelete.self,
+            TenantQuota.self, TenantDefaultQuota.self, TenantRules.self, TenantDelete.self, TenantDeleted.self,
+            TenantFree.self,
         ])
 }
 
@@ -85,7 +86,7 @@ struct TenantFactOptions: ParsableArguments {
 
 struct TenantCreate: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "create", abstract: "Makes a tenant; you are its administrator.",
+        commandName: "create", abstract: "Makes a tenant, or brings your deleted one back; you are its administrator.",
         discussion: """
             EXAMPLES:
               myelin tenant create payments

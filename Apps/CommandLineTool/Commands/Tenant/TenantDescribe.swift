@@ -111,8 +111,10 @@ private struct MemberListReport: Report {
     var document: JSONValue { ["members": .array(members.map(\.document))] }
 
     func lines(on terminal: Terminal) -> [String] {
-        var table = Table([.text("MEMBER"), .text("ROLE")])
-        for member in members { table.add([Cell(member.email), Cell(member.role.rawValue)]) }
+        var table = Table([.text("MEMBER"), .text("ROLE"), .text("STANDING")])
+        for member in members {
+            table.add([Cell(member.email), Cell(member.role.rawValue), Cell(member.standing?.rawValue ?? "")])
+        }
         return table.lines(on: terminal)
     }
 }

@@ -20,6 +20,49 @@ struct TenantQuota: ParsableCommand, PortalCommand {
     @Argument(help: "Name of the tenant.", completion: .tenants)
     var name: String
 
+    @OptionGroup var limits: QuotaLimitOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var tenant: TenantView = try await portal.call(PortalCall(.get, "tenants", name))
+        if let quota = limits.applied(to: tenant.quota ?? Quota()) {
+            tenant.quota = quota
+            try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: quota))
+        }
+        let report = TenantQuotaReport(name: name, quota: tenant.quota, slowedTo: tenant.slowedToBytesPerSecond)
+        try context.show(report, as: outputOptions.output)
+    }
+}
+
+struct TenantDefaultQuota: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "default-quota", abstract: "Shows or changes the quota that new tenants begin with.",
+        discussion: """
+            Only platform administrators may change it. Tenants that exist keep their quotas.
+
+            EXAMPLES:
+              myelin tenant default-quota
+              myelin tenant default-quota --storage 100GiB --partitions 100
+            """)
+
+    @OptionGroup var limits: QuotaLimitOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var quota: Quota = try await portal.call(PortalCall(.get, "default-quota"))
+        if let changed = limits.applied(to: quota) {
+            quota = changed
+            try await portal.perform(PortalCall(.put, "default-quota", body: quota))
+        }
+        try context.show(TenantQuotaReport(quota: quota), as: outputOptions.output)
+    }
+}
+
+struct QuotaLimitOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Bytes a second that its users write, or 'unlimited'.", valueName: "size"))
     var produce: LimitArgument?
     @Option(help: ArgumentHelp("Bytes a second that its users read, or 'unlimited'.", valueName: "size"))
@@ -29,20 +72,12 @@ struct TenantQuota: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("Partitions of its topics, or 'unlimited'.", valueName: "count"))
     var partitions: LimitArgument?
 
-    @OptionGroup var portalOptions: PortalOptions
-    @OptionGroup var connection: ConnectionOptions
-    @OptionGroup var outputOptions: OutputOptions
-
-    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var tenant: TenantView = try await portal.call(PortalCall(.get, "tenants", name))
+    /// Nil if no option was given.
+    func applied(to quota: Quota) -> Quota? {
+        var quota = quota
         let changes = zip(TenantQuotaReport.limits, [produce, fetch, storage, partitions]).filter { $1 != nil }
-        if !changes.isEmpty {
-            var quota = tenant.quota ?? Quota()
-            for (limit, change) in changes { quota[keyPath: limit.path] = change?.limit }
-            tenant.quota = quota
-            try await portal.perform(PortalCall(.put, "tenants", name, "quota", body: quota))
-        }
-        try context.show(TenantQuotaReport(tenant: tenant), as: outputOptions.output)
+        for (limit, change) in changes { quota[keyPath: limit.path] = change?.limit }
+        return changes.isEmpty ? nil : quota
     }
 }
 
@@ -69,21 +104,25 @@ private struct TenantQuotaReport: Report {
         ]
     }
 
-    let tenant: TenantView
+    /// Nil for the default quota.
+    var name: String?
+    var quota: Quota?
+    var slowedTo: Int64?
 
     var document: JSONValue {
-        let limits = Self.limits.map { JSONMember($0.name, .optional(tenant.quota?[keyPath: $0.path])) }
-        let slowed = JSONMember("slowedToBytesPerSecond", .optional(tenant.slowedToBytesPerSecond))
-        return .object([JSONMember("name", .string(tenant.name))] + limits + [slowed])
+        let limits = Self.limits.map { JSONMember($0.name, .optional(quota?[keyPath: $0.path])) }
+        guard let name else { return .object(limits) }
+        let slowed = JSONMember("slowedToBytesPerSecond", .optional(slowedTo))
+        return .object([JSONMember("name", .string(name))] + limits + [slowed])
     }
 
     func lines(on terminal: Terminal) -> [String] {
         var facts = Facts()
-        facts.add("tenant", Cell(tenant.name))
+        if let name { facts.add("tenant", Cell(name)) }
         for limit in Self.limits {
-            facts.add(limit.title, Cell(tenant.quota?[keyPath: limit.path].map(limit.shown) ?? "unlimited"))
+            facts.add(limit.title, Cell(quota?[keyPath: limit.path].map(limit.shown) ?? "unlimited"))
         }
-        if let rate = tenant.slowedToBytesPerSecond { facts.add("slowed to", Cell("\(Units.bytes(rate))/s")) }
+        if let rate = slowedTo { facts.add("slowed to", Cell("\(Units.bytes(rate))/s")) }
         return facts.lines(on: terminal)
     }
 }

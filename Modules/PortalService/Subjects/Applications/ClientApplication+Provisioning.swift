@@ -3,12 +3,11 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import Primitives
-internal import Tenancy
+package import Tenancy
 internal import WireProtocol
 
 extension ClientApplication: Provisionable {
-    /// Grants the application all resources with its tenant's prefix. If the application is being deleted, removes
-    /// its key, its access rules and the quotas of its user instead.
+    /// If the application is being deleted, removes its key, all rules for its user, and that user's quotas.
     package func apply(to environment: ClusterEnvironment) async throws {
         let admin = environment.admin
         if state == .removing {
@@ -17,11 +16,8 @@ extension ClientApplication: Provisionable {
             try await admin.alterQuotas(
                 of: [.with { ($0.type, $0.name) = ("user", user) }],
                 QuotaKey.ofClients.map { key in .with { $0.key = key.rawValue } })
-        } else {
-            let rules = ["topic", "group", "transactional-id"].map { type in
-                Admin.AccessRule(type, "\(tenant).", "prefixed", for: self.principal, "all")
-            }
-            try await admin.alterAccess(adding: rules)
         }
     }
+
+    package var accessScope: AccessScope? { AccessScope(environment: environment, user: user) }
 }

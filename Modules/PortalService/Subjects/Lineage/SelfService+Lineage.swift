@@ -2,6 +2,7 @@
 
 internal import Ledger
 package import Metering
+internal import Primitives
 package import Tenancy
 package import Usage
 internal import UsageStore
@@ -62,7 +63,7 @@ extension SelfService {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account) }
         if view.role == nil { try await requireUse(of: view.topic, in: environment, byOneOf: tenants) }
-        let graph = try await environment.lineage(of: name, upstream: depth, downstream: depth) {
+        let graph = try await self.graph(around: name, in: environment, upstream: depth, downstream: depth) {
             view.role != nil || tenants.contains($0.tenantPrefix)
         }
         let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
@@ -82,8 +83,8 @@ extension SelfService {
         let environment = try self.environment(environment)
         try await catalog(name, in: environment)
         try await store.read { _ = try $0.ownedTopic(name, in: environment.name, for: account, as: .viewer) }
-        let graph = try await environment.lineage(of: name, upstream: 0, downstream: Self.linkCountMax)
-        let sources = try await environment.lineage(of: name, upstream: 1, downstream: 0)
+        let graph = try await self.graph(around: name, in: environment, upstream: 0, downstream: Self.linkCountMax)
+        let sources = try await self.graph(around: name, in: environment, upstream: 1, downstream: 0)
         let days = Day(.now).advanced(by: 1 - dayCount)...Day(.now)
         let first = Set(graph.firstLinks(besides: name))
         let reached = try await seen(graph, of: name, over: days, in: environment, for: account)
@@ -103,7 +104,10 @@ extension SelfService {
         of topic: OwnedTopic, in environment: ClusterEnvironment, byOneOf tenants: Set<String>
     ) async throws {
         let granted = try await store.read { try $0.access(to: topic).map(\.application) }
-        let seen = try await environment.usage.read { try $0.contacts(of: .topic(topic.name)).map(\.principal) }
+        let freed = try await freedNames()
+        let seen = try await environment.usage.read {
+            try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed)?.principal }
+        }
         guard (granted + seen).contains(where: { tenants.contains($0.tenantPrefix) }) else {
             throw TenancyRefusal.forbidden(needs: "a role in a tenant that owns or uses topic '\(topic.name)'")
         }
@@ -134,24 +138,42 @@ extension SelfService {
                 traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil)
         }
     }
-}
 
-extension ClusterEnvironment {
-    fileprivate func lineage(
-        of topic: String, upstream: Int, downstream: Int,
+    private func graph(
+        around topic: String, in environment: ClusterEnvironment, upstream: Int, downstream: Int,
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> LineageGraph {
-        try await usage.read { usage in
+        let freed = try await freedNames()
+        return try await environment.usage.read { usage in
             try LineageGraph(
-                around: topic, upstream: upstream, downstream: downstream, linkCountMax: SelfService.linkCountMax,
+                around: topic, upstream: upstream, downstream: downstream, linkCountMax: Self.linkCountMax,
                 showsConsumer: showsConsumer
             ) { node in
                 switch node {
-                case .topic(let name): try usage.contacts(of: .topic(name))
-                case .user(let name): try usage.contacts(of: .principal(name))
+                case .topic(let name): try usage.contacts(of: .topic(name)).compactMap { $0.since(freed) }
+                case .user(let name): try usage.contacts(of: .principal(name)).compactMap { $0.since(freed) }
                 }
             }
         }
+    }
+
+    /// When each tenant's name was last freed.
+    private func freedNames() async throws -> [String: Timestamp] {
+        try await store.read {
+            Dictionary(try $0.page(FreedName.self, atMost: .max).map { ($0.id, $0.freedAt) }) { $1 }
+        }
+    }
+}
+
+extension Contact {
+    /// The contact without what happened while its user or its topic was of a tenant whose name has been freed since.
+    fileprivate func since(_ freed: [String: Timestamp]) -> Contact? {
+        let tenants = [principal.tenantPrefix, NameClaim.tenant(ofTopic: topic) ?? ""]
+        guard let start = tenants.compactMap({ freed[$0] }).max() else { return self }
+        var contact = self
+        contact.writtenAt = writtenAt.flatMap { $0 > start ? $0 : nil }
+        contact.readAt = readAt.flatMap { $0 > start ? $0 : nil }
+        return contact.usedAt == nil ? nil : contact
     }
 }
 

@@ -12,6 +12,7 @@ extension SelfService {
         purpose: String, expiresAt: Timestamp? = nil, by account: Account
     ) async throws -> ApprovalRequest {
         let (environment, id) = (try self.environment(environment), Secret.random(count: 12))
+        try await lookAgain(at: topic, in: environment)
         let request = try await store.change {
             try $0.requestAccess(
                 id: id, to: topic, for: application, operation, in: environment.name, purpose: purpose,
@@ -22,6 +23,11 @@ extension SelfService {
     }
 
     package func approve(_ id: String, reason: String? = nil, by account: Account) async throws -> ApprovalRequest {
+        if let access = try await request(id, for: account).request.access,
+            let environment = environments.first(where: { $0.name == access.environment })
+        {
+            try await lookAgain(at: access.topic, in: environment)
+        }
         let request = try await store.change { try $0.approve(id, reason: reason, by: account) }
         try await bringAbout(request)
         return request
@@ -58,7 +64,9 @@ extension SelfService {
         try await store.read { rows in
             let requests = try tenant.map { tenant in
                 try rows.tenant(tenant, for: account, as: .viewer)
-                return try rows.all(ApprovalRequest.self, where: "tenant", is: tenant)
+                return try rows.all(ApprovalRequest.self, where: "tenant", is: tenant).filter {
+                    try rows.sees($0, account)
+                }
             }
             return try (requests ?? rows.requests(for: account)).map { ($0, try rows.awaits(account, $0)) }
         }

@@ -51,7 +51,7 @@ extension Admin.AccessRule {
 extension ClusterEnvironment {
     func baseline(of topic: String) async throws -> Retirement.Baseline {
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
-        else { throw TenancyRefusal.conflict("cluster '\(name)' no longer has topic '\(topic)': delete it here too") }
+        else { throw TenancyRefusal.conflict("cluster '\(name)' no longer has topic '\(topic)'") }
         guard let endOffsets = description.endOffsets else {
             throw ClusterTrouble.unable(environment: name, because: "a partition of '\(topic)' has no leader")
         }

@@ -32,7 +32,7 @@ extension SelfService {
         by account: Account
     ) async throws -> Retirement {
         let environment = try self.environment(environment)
-        try await catalog(name, in: environment)
+        try await lookAgain(at: name, in: environment)
         let earlier = try await store.read { rows in
             _ = try rows.ownedTopic(name, in: environment.name, for: account, as: .admin)
             return try rows.retirements(of: name, in: environment.name)

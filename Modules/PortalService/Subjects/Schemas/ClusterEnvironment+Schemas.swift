@@ -57,16 +57,19 @@ extension ClusterEnvironment {
     func deleteSubjects(of topic: String) async throws {
         guard try await hasRegistry() else { return }
         try await deleteAssociations(of: topic)
-        for subject in RecordPart.allCases.map({ $0.subject(of: topic) }) {
-            // The config goes before the versions: with an alias in it, the deletions would reach another subject.
-            guard try await delete(["mode", subject.rawValue]), try await delete(["config", subject.rawValue]) else {
-                continue
-            }
-            let path = ["subjects", subject.rawValue]
-            if try await purge(path) { continue }
-            for number in try await registry.versionNumbers(of: subject, includingDeleted: true).reversed() {
-                try await purge(path + ["versions", "\(number)"])
-            }
+        for part in RecordPart.allCases { try await deleteSubject(part.subject(of: topic)) }
+    }
+
+    /// Permanently deletes a subject with its config and mode, as far as nothing else uses it.
+    func deleteSubject(_ subject: SubjectName) async throws {
+        // The config goes before the versions: with an alias in it, the deletions would reach another subject.
+        guard try await delete(["mode", subject.rawValue]), try await delete(["config", subject.rawValue]) else {
+            return
+        }
+        let path = ["subjects", subject.rawValue]
+        if try await purge(path) { return }
+        for number in try await registry.versionNumbers(of: subject, includingDeleted: true).reversed() {
+            try await purge(path + ["versions", "\(number)"])
         }
     }
 

@@ -2,25 +2,13 @@
 
 internal import Ledger
 package import Tenancy
-internal import Transport
-internal import UsageStore
 
 extension SelfService {
-    package func createTenant(
-        _ name: String, costCentre: String = "", contact: String = "", by account: Account
-    ) async throws -> Tenant {
-        // A tenant gets all resources with its prefix, so it must not take over existing topics or users.
-        for environment in environments where !account.isPlatformAdmin {
-            guard let found = try await environment.firstName(beginningWith: "\(name).") else { continue }
-            throw TenancyRefusal.conflict(
-                "cluster '\(environment.name)' has the \(found) already: a platform administrator has to create '\(name)'"
-            )
-        }
-        // The tenant's first record is to be counted. Where a cluster does not answer, the worker starts it later.
-        for environment in environments { try? await environment.usage.startMetering() }
-        return try await store.change {
-            try $0.createTenant(name, costCentre: costCentre, contact: contact, by: account)
-        }
+    /// The quota of new tenants; nil if they are unlimited.
+    package func defaultQuota() async throws -> TenantQuota? { try await store.read { try $0.defaultQuota() } }
+
+    package func setDefaultQuota(_ quota: TenantQuota, by account: Account) async throws {
+        try await store.change { try $0.setDefaultQuota(quota, by: account) }
     }
 
     /// Replaces a tenant's quota in every environment. For the platform's administrators.
@@ -34,7 +22,7 @@ extension SelfService {
     }
 
     /// Sorted by email.
-    package func members(of tenant: String, for account: Account) async throws -> [Member] {
+    package func members(of tenant: String, for account: Account) async throws -> [RosterEntry] {
         try await store.read { try $0.members(of: tenant, for: account) }
     }
 

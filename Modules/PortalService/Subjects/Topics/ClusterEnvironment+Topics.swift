@@ -3,11 +3,13 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import PortalAPI
+internal import Primitives
 package import Tenancy
 internal import WireProtocol
 
 /// A topic as its cluster has it.
 package struct LiveTopic: Sendable {
+    var id: TopicID?
     package var partitionCount: Int
     package var replicationFactor: Int
     /// The total size of the leaders' logs.
@@ -69,7 +71,7 @@ extension ClusterEnvironment {
         let settings = Dictionary(topic.configs.compactMap { config in config.value.map { (config.name, $0) } }) { $1 }
         let retention = settings["retention.ms"].flatMap { Int64($0) } ?? -1
         var live = LiveTopic(
-            partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
+            id: topic.topicID, partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
             byteCount: topic.partitions.reduce(0) { $0 + max(0, $1.byteCount) }, settings: settings, ownSettings: own,
             retentionMilliseconds: retention < 0 || settings["cleanup.policy"] == "compact" ? nil : retention)
         live.readers = try await lags.compactMap { TopicReader($0, of: name) }
@@ -97,6 +99,8 @@ extension OwnedTopic: Provisionable {
     /// Creates the topic, updates it if it exists already, or deletes it, according to the row's state.
     package func apply(to environment: ClusterEnvironment) async throws {
         guard state != .removing else {
+            // A later topic of the same name is not this row's to delete.
+            if let topicID, try await environment.sightings(of: [name])[name]?.id ?? topicID != topicID { return }
             try await environment.ignoring(.notFound) { () async throws(RPCError) in
                 for outcome in try await environment.admin.deleteTopics([name]) { _ = try outcome.checked() }
             }
@@ -109,6 +113,8 @@ extension OwnedTopic: Provisionable {
             try await environment.adjust(name, partitionCount: partitionCount, settings)
         }
     }
+
+    package var accessScope: AccessScope? { AccessScope(environment: environment, topic: name) }
 
     /// The settings to send to the cluster, including `myelin.owner`.
     fileprivate var configs: [Admin.ConfigSetting] {
@@ -173,7 +179,7 @@ extension ClusterEnvironment {
             try await adjust(topic, partitionCount: edit.partitionCount ?? 0, edit.settings, validateOnly: true)
         } catch {
             guard error.code != .notFound else {
-                throw TenancyRefusal.conflict("cluster '\(name)' no longer has topic '\(topic)': delete it here too")
+                throw TenancyRefusal.conflict("cluster '\(name)' no longer has topic '\(topic)'")
             }
             guard [.invalidRequest, .refused].contains(error.code) else { throw error }
             let live = try await admin.describeTopic(topic)

@@ -1,30 +1,61 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminClient
-internal import AdminProtocol
+internal import Logging
 package import Tenancy
+internal import WireProtocol
 
 // MARK: Topics that were made without the portal
 
 extension SelfService {
-    /// Adds such a topic to the catalogue on first access. Otherwise the worker adds it within half a minute.
+    /// How long a change waits for news of a topic that the catalogue has.
+    private static let lookTimeout = Duration.seconds(3)
+
+    /// Adds such a topic to the catalogue on first access. Otherwise the worker adds it within seconds.
     func catalog(_ name: String, in environment: ClusterEnvironment) async throws {
-        let known = try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) }
-        guard known == nil, !name.hasPrefix("_"), let topic = try? await environment.admin.describeTopic(name) else {
-            return
-        }
-        let owner = topic.configs.first { $0.name == "myelin.owner" }?.value
-        try await store.change { try $0.catalogTopic(name, owner: owner, in: environment.name) }
+        // If the cluster does not answer, the caller finds no row and says so.
+        if try await !isCatalogued(name, in: environment) { try? await provisioner.refresh([name], in: environment) }
     }
 
-    /// Assigns an existing topic to a tenant. Only platform administrators may do this.
+    /// Like `catalog`, and also notices that a topic was deleted or replaced. If the cluster does not answer, the
+    /// caller goes on with the row as it is, which is safe because rules are bound to the topic's id.
+    func lookAgain(at name: String, in environment: ClusterEnvironment) async throws {
+        guard try await isCatalogued(name, in: environment) else { return try await catalog(name, in: environment) }
+        try? await environment.within(Self.lookTimeout) { try await provisioner.refresh([name], in: environment) }
+    }
+
+    func isCatalogued(_ name: String, in environment: ClusterEnvironment) async throws -> Bool {
+        try await store.read { try $0.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) != nil }
+    }
+
+    /// Assigns an existing topic to a tenant, and moves the rights to it. Only platform administrators may do this.
     package func adoptTopic(
         _ name: String, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> OwnedTopic {
-        let found = try await topic(name, in: environment, for: account).topic
-        return try await store.change {
-            try $0.adoptTopic(
-                name, of: tenant, in: found.environment, description: found.description, by: account)
+        let environment = try self.environment(environment)
+        try await lookAgain(at: name, in: environment)
+        let topic = try await store.change { draft in
+            guard let found = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name)) else {
+                throw TenancyRefusal.notFound("topic", name: name)
+            }
+            return try draft.adoptTopic(
+                name, of: tenant, in: environment.name, description: found.description, by: account)
+        }
+        do {
+            try await provisioner.settleAccess(AccessScope(environment: environment.name, topic: name), in: environment)
+            try await label(topic, in: environment)
+        } catch let error as RPCError {
+            throw ClusterTrouble.delayed(environment: environment.name, because: "\(error)")
+        }
+        return topic
+    }
+
+    /// Sets `myelin.owner`. Only policies read it, so one that forbids the value does not stop the change of owner.
+    private func label(_ topic: OwnedTopic, in environment: ClusterEnvironment) async throws(RPCError) {
+        do throws(RPCError) {
+            try await environment.adjust(topic.name, partitionCount: 0, ["myelin.owner": topic.tenant])
+        } catch {
+            guard [.invalidRequest, .refused].contains(error.code) else { throw error }
+            logger.warning("topic '\(topic.name)' keeps its setting myelin.owner: \(error.message)")
         }
     }
 

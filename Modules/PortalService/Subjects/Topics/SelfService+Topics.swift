@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 package import Tenancy
+internal import WireProtocol
 
 /// A topic as its page shows it.
 package struct TopicView: Sendable {
@@ -40,7 +42,19 @@ extension SelfService {
 
     package func topic(_ name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
         var view = try await entry(of: name, in: environment, for: account)
-        view.live = try? await self.environment(environment).topic(name, readers: view.role != nil)
+        let environment = try self.environment(environment)
+        var live: LiveTopic?
+        do {
+            live = try await environment.topic(name, readers: view.role != nil)
+        } catch {
+            guard (error as? RPCError)?.code == .notFound else { return view }
+        }
+        if live?.id != view.topic.topicID || live == nil {
+            try await lookAgain(at: name, in: environment)
+            view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
+            if view.role == nil { live?.readers = [] }
+        }
+        view.live = live
         return view
     }
 
@@ -49,6 +63,8 @@ extension SelfService {
         of name: String, in environment: String? = nil, for account: Account, atMost count: Int = 20
     ) async throws -> [SeenRecord] {
         let environment = try self.environment(environment)
+        // The rights that the rows give must be for the topic that is read, not for an earlier one of its name.
+        try await provisioner.refresh([name], in: environment)
         let view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
         guard view.showsRecords else {
             throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'")
@@ -71,6 +87,7 @@ extension SelfService {
         _ plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> TopicOutcome {
         let environment = try self.environment(environment)
+        try await claimName(of: tenant, in: environment, by: account)
         let planned = try await planned(plan, of: tenant, in: environment, by: account)
         let violations = try await environment.violations(of: planned)
         if let violation = violations.first(where: { !$0.isNegotiable }) { throw violation.refusal }
@@ -108,7 +125,11 @@ extension SelfService {
     private func planned(
         _ plan: TopicPlan, of tenant: String, in environment: ClusterEnvironment, by account: Account
     ) async throws -> OwnedTopic {
-        try await store.read {
+        // A topic that was deleted outside the portal can be made again at once.
+        for name in [plan.name, "\(tenant).\(plan.name)"] where try await isCatalogued(name, in: environment) {
+            try await lookAgain(at: name, in: environment)
+        }
+        return try await store.read {
             var draft = Draft($0, at: .now)
             if try draft.find(Tenant.self, tenant) == nil { _ = try draft.createTenant(tenant, by: account) }
             let topic = try draft.plannedTopic(plan, of: tenant, in: environment.name, by: account)
@@ -122,6 +143,7 @@ extension SelfService {
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
         if edit.partitionCount != nil || !edit.settings.isEmpty {
+            try await lookAgain(at: name, in: environment)
             try await store.read {
                 let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)
                 try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
@@ -133,8 +155,8 @@ extension SelfService {
     }
 
     package func deleteTopic(_ name: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try self.environment(environment)
-        let topic = try await store.change { try $0.deleteTopic(name, in: environment.name, by: account) }
+        let environment = try await environmentName(environment)
+        let topic = try await store.change { try $0.deleteTopic(name, in: environment, by: account) }
         try await provisioner.settle(topic)
     }
 
@@ -171,7 +193,8 @@ extension StoredRows {
     }
 
     func access(to topic: OwnedTopic) throws -> [TopicAccess] {
-        try all(TopicAccess.self, where: "topic", is: topic.name).filter { $0.environment == topic.environment }
+        try all(TopicAccess.self, where: "topic", is: topic.name)
+            .filter { $0.environment == topic.environment && $0.state != .removing }
     }
 
     /// Whether the account belongs to the tenant whose prefix `name` has.

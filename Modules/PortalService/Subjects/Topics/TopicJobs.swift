@@ -2,56 +2,74 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import ClusterSecurity
+internal import Governance
+internal import Logging
+internal import Primitives
 internal import Tables
 internal import Tenancy
 
 extension Job {
-    package static let catalogue = Job.inEachEnvironment { worker, environment in
-        await worker.repeating("catalogue", seconds: 30) { try await worker.catalog(environment) }
+    /// Follows the topics that clients create and delete, and repairs the access rules that differ from the rows.
+    package static let reconciliation = Job.inEachEnvironment { worker, environment in
+        var reconciler = Reconciler(worker: worker, environment: environment)
+        await worker.repeating("reconciliation", seconds: 2) { try await reconciler.round() }
     }
 }
 
-extension PortalWorker {
-    /// Adds topics that were created outside the portal to the catalogue, and removes those that are gone.
-    fileprivate func catalog(_ environment: ClusterEnvironment) async throws {
-        try await awaitFirstAccount()
-        // The platform's own topics begin with an underscore.
-        let names = Set(try await environment.admin.topics().map(\.name).filter { !$0.hasPrefix("_") })
-        let known = try await store.read { try $0.topicNames(in: environment.name) }
-        let gone = known.subtracting(names).sorted()
-        if !gone.isEmpty {
-            try await store.change { draft in
-                for name in gone { try draft.uncatalogTopic(name, in: environment.name) }
-            }
+/// Compares one cluster with the rows.
+private struct Reconciler {
+    /// All that a comparison depends on.
+    private struct Inputs: Equatable {
+        var topics: [String: TopicID]
+        var access: FoundAccess
+        var rowsPosition: Int64
+    }
+
+    /// A rule that differs for this long is not just part of a change that some portal is making.
+    private static let grace = Duration.seconds(1)
+    /// In a large cluster the job rests ten times as long as it has compared, up to this.
+    private static let restMax = Duration.seconds(20)
+
+    let worker: PortalWorker
+    let environment: ClusterEnvironment
+    /// The inputs that were last found to agree.
+    private var agreed: Inputs?
+    private var isWaitingForLevel = false
+
+    init(worker: PortalWorker, environment: ClusterEnvironment) {
+        self.worker = worker
+        self.environment = environment
+    }
+
+    mutating func round() async throws {
+        try await worker.awaitFirstAccount()
+        let start = ContinuousClock.now
+        let drifted = try await compare()
+        let rest = min(start.duration(to: .now) * 10, Self.restMax)
+        if !drifted.isEmpty { try await Task.sleep(for: Self.grace) }
+        for user in drifted.sorted() { try await worker.service.repairAccess(of: user, in: environment) }
+        try await Task.sleep(for: rest)
+    }
+
+    /// Updates the catalogue, and returns the users whose rules differ.
+    private mutating func compare() async throws -> Set<String> {
+        let (name, scope) = (environment.name, AccessScope(environment: environment.name))
+        let topics = try await environment.admin.topics().filter { !TopicNamespace.isPlatform($0.name) }
+        let inputs = Inputs(
+            topics: Dictionary(topics.map { ($0.name, $0.topicID) }) { $1 },
+            access: try await environment.access(in: scope),
+            rowsPosition: try await worker.store.read { try $0.rows.position() })
+        guard inputs != agreed else { return [] }
+        let outdated = try await worker.store.read { try $0.outdatedTopics(in: name, given: inputs.topics) }
+        try await worker.provisioner.refresh(outdated, in: environment)
+        let drift = try await worker.provisioner.drift(of: inputs.access, in: scope)
+        if !drift.unsupported.isEmpty, !isWaitingForLevel {
+            worker.service.logger.warning(
+                "cluster '\(name)' cannot bind access rules to topics until its metadata level is raised")
         }
-        var new = names.subtracting(known).sorted()[...]
-        while !new.isEmpty {
-            let batch = Array(new.prefix(Self.batchCount))
-            new = new.dropFirst(batch.count)
-            let owners = try await environment.owners(of: batch)
-            try await store.change { draft in
-                for name in batch { try draft.catalogTopic(name, owner: owners[name], in: environment.name) }
-            }
-        }
-    }
-}
-
-extension StoredRows {
-    fileprivate func topicNames(in environment: String) throws -> Set<String> {
-        let prefix = OwnedTopic.id(environment, "")
-        return Set(
-            try rows.ids(OwnedTopic.kind).filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) })
-    }
-}
-
-extension ClusterEnvironment {
-    /// The `myelin.owner` setting of each topic that has one, by topic name.
-    fileprivate func owners(of topics: [String]) async throws -> [String: String] {
-        let configs = try await admin.describeConfigs(topics.map { .topic($0) }, names: ["myelin.owner"])
-        return Dictionary(
-            configs.compactMap { config in
-                config.entries.first?.value.map { (config.resource.name, $0) }
-            }
-        ) { first, _ in first }
+        isWaitingForLevel = !drift.unsupported.isEmpty
+        agreed = outdated.isEmpty && drift.isSettled ? inputs : nil
+        return Set((drift.missing + drift.surplus).map(\.entry.principal.name))
     }
 }

@@ -10,9 +10,13 @@ extension Subject {
         pages: \.requestPages,
         contents: [RequestsView.self, RequestPage.self],
         templates: [Template("request-row", PackageResources.request_row_mustache)],
-        jobs: [.accessExpiry],
+        jobs: [.accessExpiry, .requestMigration],
         provisionedRows: [TopicAccess.self],
-        indexedMembers: ["application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic"])
+        indexedMembers: [
+            "application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic",
+            "application,state", "createdBy,state", "decider,state", "tenant,state", "topic,state",
+            "topic,application,state",
+        ])
 }
 
 extension PagePath {

@@ -6,7 +6,7 @@ internal import Tenancy
 extension Subject {
     /// Tenants, which the pages call teams, with their members and quotas.
     static let tenants = Subject(
-        routes: \.tenantRoutes,
+        routes: { $0.tenantRoutes + $0.ownershipRoutes },
         pages: \.teamPages,
         contents: [TeamsView.self, TeamView.self],
         jobs: [.quotas],
@@ -20,6 +20,8 @@ extension PagePath {
     static func team(_ team: String) -> PagePath { PagePath("teams", team) }
     static func editTeam(_ team: String) -> PagePath { PagePath("teams", team, "edit") }
     static func deleteTeam(_ team: String) -> PagePath { PagePath("teams", team, "delete") }
+    static func reviveTeam(_ team: String) -> PagePath { PagePath("teams", team, "revive") }
+    static func freeName(_ team: String) -> PagePath { PagePath("teams", team, "free") }
     static func members(of team: String) -> PagePath { PagePath("teams", team, "members") }
     static func webhooks(of team: String) -> PagePath { PagePath("teams", team, "webhooks") }
     static func removeWebhook(of team: String, _ webhook: String) -> PagePath {

@@ -9,6 +9,9 @@ struct TeamsView: PageContent {
 
     let teams: [HomeView.Team]
     let newHref = PagePath.newTeam
+    /// What the account can do about deleted teams.
+    var actions: [ActionView] = []
+    var problem: String?
 }
 
 struct TeamView: PageContent {
@@ -17,6 +20,8 @@ struct TeamView: PageContent {
     struct Person: Sendable {
         let email, role: String
         let isRemovable: Bool
+        /// Says that the address is invited or not proved, or who is in a group.
+        var mark: String?
     }
 
     struct Hook: Sendable {
@@ -44,10 +49,17 @@ struct TeamView: PageContent {
 extension PortalPages {
     var teamPages: [PageRoute] {
         [
-            .get(.teams) { visit in
-                let members = try await service.overview(for: visit.account).memberships
-                let view = TeamsView(teams: members.map { .init(team: $0.tenant, summary: $0.role.summary) })
-                return .page(PageView("Teams", at: .teams, view))
+            .get(.teams) { try await showTeams($0) },
+            .post(.reviveTeam(":team")) { visit in
+                .seeOther(.team(try await service.createTenant(try visit.part("team"), by: visit.account).name))
+            },
+            .post(.freeName(":team")) { visit in
+                do {
+                    try await service.freeName(try visit.part("team"), by: visit.account)
+                    return .seeOther(.teams, .saved)
+                } catch TenancyRefusal.conflict(let message) {
+                    return try await showTeams(visit, problem: Words.sentence(message))
+                }
             },
             .get(.newTeam) { .page(PageView(newTeamForm($0), at: .teams)) },
             .post(.newTeam) { visit in
@@ -93,6 +105,25 @@ extension PortalPages {
         ]
     }
 
+    private func showTeams(_ visit: Visit, problem: String? = nil) async throws -> PageAnswer {
+        let members = try await service.overview(for: visit.account).memberships
+        var view = TeamsView(teams: members.map { .init(team: $0.tenant, summary: $0.role.summary) }, problem: problem)
+        for name in try await service.deletedTenants(for: visit.account).map(\.id) {
+            view.actions.append(
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Bring \(name) back",
+                    consequence: "It has its quota, plan and bill again, and you are its only member.",
+                    button: "Bring \(name) back", href: .reviveTeam(name)))
+            guard visit.account.isPlatformAdmin else { continue }
+            view.actions.append(
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Free the name \(name)",
+                    consequence: "Its groups and schemas are deleted, and anybody can make a team of this name.",
+                    button: "Free \(name)", href: .freeName(name), isDanger: true))
+        }
+        return .page(PageView("Teams", at: .teams, view))
+    }
+
     private func changeTeam(
         _ visit: Visit, _ change: (String) async throws -> PageAnswer
     ) async throws -> PageAnswer {
@@ -131,12 +162,14 @@ extension PortalPages {
             webhooksHref: .webhooks(of: team.name),
             members: members.map {
                 TeamView.Person(
-                    email: $0.account, role: $0.role.name,
-                    isRemovable: role == .admin && $0.account != visit.account.email)
+                    email: $0.name, role: $0.role.name,
+                    isRemovable: role == .admin && $0.name != visit.account.email, mark: $0.mark)
             })
         if role == .admin {
-            var email = FormField.text("email", "Email of a colleague", visit.values, isOptional: false)
-            email.input = "email"
+            var email = FormField.name(
+                "email", "Email of a colleague", visit.values,
+                help: "Or group:NAME. An address without an account gets the role once it is proved.")
+            email.autocomplete = "email"
             view.invitation = [
                 email,
                 .choice("role", "Role", "developer", TenantRole.allCases.reversed().map { ($0.rawValue, $0.meaning) }),
@@ -162,7 +195,9 @@ extension PortalPages {
                 csrf: csrf, does: "Say where others ask you", consequence: "It stands on the pages of your topics.",
                 button: "Save", href: .editTeam(team.name), fields: [contact, costCentre]),
             ActionView(
-                csrf: csrf, does: "Delete the team", consequence: "It has to be without topics and applications.",
+                csrf: csrf, does: "Delete the team",
+                consequence:
+                    "It has to be without topics and applications. It keeps its name, and you can bring it back.",
                 button: "Delete \(team.name)", href: .deleteTeam(team.name), isDanger: true),
         ]
     }
@@ -173,6 +208,17 @@ extension PortalPages {
 
     private static func costCentreField(_ values: FormValues) -> FormField {
         .text("costCentre", "Cost centre", values)
+    }
+}
+
+extension RosterEntry {
+    fileprivate var mark: String? {
+        switch standing {
+        case .proved: nil
+        case .unproved: "address not proved"
+        case .invited: "invited"
+        case .group: accounts.isEmpty ? "group" : "group: \(accounts.joined(separator: ", "))"
+        }
     }
 }
 

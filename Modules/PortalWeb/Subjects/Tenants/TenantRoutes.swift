@@ -18,6 +18,10 @@ extension APIServer {
                 .delete, "tenants/{tenant}", "Delete a tenant that owns nothing", .admin, isVersioned: true,
                 use: deleteTenant),
             Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota),
+            Route(.get, "default-quota", "The quota that new tenants begin with", .account, use: defaultQuota),
+            Route(
+                .put, "default-quota", "Replace the quota that new tenants begin with", .platformAdmin,
+                use: setDefaultQuota),
             Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members),
             Route(.put, "tenants/{tenant}/members/{account}", "Give somebody a role", .admin, use: setRole),
             Route(
@@ -57,10 +61,16 @@ extension APIServer {
     }
 
     private func setQuota(_ call: Call, _ quota: Quota) async throws -> Done {
-        let limits = TenantQuota(
-            produced: quota.producedBytesPerSecond, consumed: quota.consumedBytesPerSecond, stored: quota.storedBytes,
-            partitions: quota.partitions)
-        try await service.setQuota(limits, of: call.path("tenant"), by: call.account)
+        try await service.setQuota(TenantQuota(quota), of: call.path("tenant"), by: call.account)
+        return Done()
+    }
+
+    private func defaultQuota(_ call: Call) async throws -> OK<Quota> {
+        OK(Quota(try await service.defaultQuota() ?? TenantQuota()))
+    }
+
+    private func setDefaultQuota(_ call: Call, _ quota: Quota) async throws -> Done {
+        try await service.setDefaultQuota(TenantQuota(quota), by: call.account)
         return Done()
     }
 
@@ -68,7 +78,7 @@ extension APIServer {
 
     private func members(_ call: Call) async throws -> OK<List<MemberView>> {
         let members = try await service.members(of: call.path("tenant"), for: call.account)
-        return OK(List(try call.page(of: members)) { MemberView(email: $0.account, role: $0.role) })
+        return OK(List(try call.page(of: members), MemberView.init))
     }
 
     private func setRole(_ call: Call, _ change: RoleChange) async throws -> Done {
@@ -87,10 +97,30 @@ extension TenantView {
         self.init(
             name: tenant.name, costCentre: tenant.costCentre, contact: tenant.contact, createdBy: tenant.createdBy,
             createdAt: Moment(tenant.createdAt),
-            quota: tenant.quota.map {
-                Quota(
-                    producedBytesPerSecond: $0.produced, consumedBytesPerSecond: $0.consumed, storedBytes: $0.stored,
-                    partitions: $0.partitions)
-            }, slowedToBytesPerSecond: tenant.slowedTo)
+            quota: tenant.quota.map(Quota.init), slowedToBytesPerSecond: tenant.slowedTo)
+    }
+}
+
+extension MemberView {
+    fileprivate init(_ entry: RosterEntry) {
+        self.init(
+            email: entry.name, role: entry.role, standing: entry.standing,
+            accounts: entry.standing == .group ? entry.accounts : nil)
+    }
+}
+
+extension Quota {
+    init(_ quota: TenantQuota) {
+        self.init(
+            producedBytesPerSecond: quota.produced, consumedBytesPerSecond: quota.consumed, storedBytes: quota.stored,
+            partitions: quota.partitions)
+    }
+}
+
+extension TenantQuota {
+    fileprivate init(_ quota: Quota) {
+        self.init(
+            produced: quota.producedBytesPerSecond, consumed: quota.consumedBytesPerSecond, stored: quota.storedBytes,
+            partitions: quota.partitions)
     }
 }

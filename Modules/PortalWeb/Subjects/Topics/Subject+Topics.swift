@@ -9,9 +9,9 @@ extension Subject {
         routes: \.topicRoutes,
         pages: \.topicPages,
         contents: [TopicsView.self, TopicPage.self, ArrivalView.self],
-        jobs: [.catalogue],
+        jobs: [.reconciliation],
         provisionedRows: [OwnedTopic.self],
-        indexedMembers: ["state", "tenant"],
+        indexedMembers: ["state", "takenFrom", "tenant"],
         searchedMembers: [OwnedTopic.kind: ["name", "tenant", "description"]])
 }
 

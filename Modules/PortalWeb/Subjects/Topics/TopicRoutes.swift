@@ -95,7 +95,7 @@ extension APIServer {
     }
 
     private func deleteTopic(_ call: Call) async throws -> Done {
-        let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
+        let (name, environment) = (try call.path("topic"), try await service.environmentName(call.query(.environment)))
         try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).deleteTopic(
             name, in: environment, by: call.account)
         return Done()
@@ -115,6 +115,7 @@ extension NewTopic {
         plan.settings = settings?.mapValues(\.text) ?? [:]
         plan.description = description ?? ""
         plan.classification = classification ?? plan.classification
+        plan.maskedFields = maskedFields ?? []
         return plan
     }
 }

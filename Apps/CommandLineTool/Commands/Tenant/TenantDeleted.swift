@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct TenantDeleted: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "deleted", abstract: "Lists the deleted tenants that you can bring back by creating them.",
+        discussion: """
+            EXAMPLES:
+              myelin tenant deleted
+            """)
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let tenants = try await portal.list("deleted-tenants", of: DeletedTenantView.self)
+        try context.show(DeletedTenantReport(tenants: tenants), as: outputOptions.output)
+    }
+}
+
+private struct DeletedTenantReport: Report {
+    let tenants: [DeletedTenantView]
+
+    var document: JSONValue {
+        [
+            "tenants": .array(
+                tenants.map {
+                    ["name": .string($0.name), "deletedBy": .string($0.deletedBy), "admins": .strings($0.admins)]
+                })
+        ]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard !tenants.isEmpty else { return ["there is no deleted tenant that you can bring back"] }
+        var table = Table([.text("TENANT"), .text("DELETED BY"), .text("ADMINISTRATORS")])
+        for tenant in tenants {
+            table.add([Cell(tenant.name), Cell(tenant.deletedBy), Cell(tenant.admins.joined(separator: ", "))])
+        }
+        return table.lines(on: terminal)
+    }
+}
+
+struct TenantFree: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "free", abstract: "Lets anybody have the name of a deleted tenant.",
+        discussion: """
+            Only platform administrators may do this. It deletes the groups and schemas that the tenant has left, and \
+            the tenant can no longer be brought back.
+
+            EXAMPLES:
+              myelin tenant free payments --dry-run
+              myelin tenant free payments --yes
+            """)
+
+    @Argument(help: "Name of the deleted tenant.")
+    var name: String
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let freeing = Destruction(
+            verb: "free", subject: "the name \(name)", name: name,
+            loss: "This deletes the groups and schemas that tenant \(name) has left, in every environment.",
+            existing: PortalCall(.get, "deleted-tenants", name), call: PortalCall(.delete, "deleted-tenants", name))
+        try await freeing.perform(confirmation, at: portal, as: outputOptions.output, in: context)
+    }
+}

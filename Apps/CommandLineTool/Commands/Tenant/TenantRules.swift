@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct TenantRules: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rules", abstract: "Compares the access rules of a tenant's applications with the portal's rows.",
+        discussion: """
+            The portals repair missing and surplus rules within seconds. Extra rules are an operator's, and stay.
+
+            EXAMPLES:
+              myelin tenant rules payments
+              myelin tenant rules payments --repair
+            """)
+
+    @Argument(help: "Name of the tenant.", completion: .tenants)
+    var name: String
+
+    @Flag(help: "Repairs the rules first.")
+    var repair = false
+
+    @OptionGroup var environment: EnvironmentOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let rules: AccessRulesView = try await portal.call(
+            PortalCall(
+                repair ? .post : .get, ["tenants", name, "access-rules"] + (repair ? ["repair"] : []),
+                query: [("environment", environment.environment)]))
+        try context.show(TenantRulesReport(rules), as: outputOptions.output)
+    }
+}
+
+private struct TenantRulesReport: Report {
+    private let findings: [(state: String, rule: String)]
+
+    init(_ view: AccessRulesView) {
+        findings = view.applications.flatMap { application in
+            let lists: KeyValuePairs<String, [String]> = [
+                "missing": application.missing, "surplus": application.surplus, "extra": application.extra,
+                "unsupported": application.unsupported, "last-added": application.lastRepair?.added ?? [],
+                "last-removed": application.lastRepair?.removed ?? [],
+            ]
+            return lists.flatMap { state, rules in rules.map { (state, $0) } }
+        }
+    }
+
+    var document: JSONValue {
+        ["rules": .array(findings.map { ["state": .string($0.state), "rule": .string($0.rule)] })]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard !findings.isEmpty else { return ["the cluster has exactly the rules that the portal derives"] }
+        var table = Table([.text("STATE"), .text("RULE")])
+        for finding in findings { table.add([Cell(finding.state), Cell(finding.rule)]) }
+        return table.lines(on: terminal)
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package struct TenantCheck: APIBody {
+    /// Empty if the tenant can be created.
+    package var violations: [ViolationView]
+    /// The quota that it would have; absent if it would be unlimited.
+    package var quota: Quota?
+
+    package init(violations: [ViolationView], quota: Quota? = nil) {
+        self.violations = violations
+        self.quota = quota
+    }
+
+    package static let example = TenantCheck(violations: [.example], quota: .example)
+}
+
+package struct DeletedTenantView: APIBody {
+    package var name, deletedBy: String
+    package var deletedAt: Moment
+    /// The former administrators, who can bring the tenant back by creating it.
+    package var admins: [String]
+
+    package init(name: String, deletedBy: String, deletedAt: Moment, admins: [String]) {
+        self.name = name
+        self.deletedBy = deletedBy
+        self.deletedAt = deletedAt
+        self.admins = admins
+    }
+
+    package static let example = DeletedTenantView(
+        name: "payments", deletedBy: "ann@example.com", deletedAt: .example, admins: ["ann@example.com"])
+    package static let schemaName = "DeletedTenant"
+}
+
+/// How the access rules of a tenant's applications compare with those that follow from the portal's rows.
+package struct AccessRulesView: APIBody {
+    package var applications: [ApplicationRulesView]
+
+    package init(applications: [ApplicationRulesView]) {
+        self.applications = applications
+    }
+
+    package static let example = AccessRulesView(applications: [.example])
+    package static let schemaName = "AccessRules"
+}
+
+/// Each rule is in words.
+package struct ApplicationRulesView: APIBody {
+    package var application: String
+    /// The rules that the portal is about to add, and to remove.
+    package var missing, surplus: [String]
+    /// The rules that operators have added. The portal leaves them alone.
+    package var extra: [String]
+    /// The rules that wait for a higher metadata level of the cluster.
+    package var unsupported: [String]
+    package var lastRepair: AccessRepairView?
+
+    package init(
+        application: String, missing: [String], surplus: [String], extra: [String], unsupported: [String],
+        lastRepair: AccessRepairView? = nil
+    ) {
+        self.application = application
+        self.missing = missing
+        self.surplus = surplus
+        self.extra = extra
+        self.unsupported = unsupported
+        self.lastRepair = lastRepair
+    }
+
+    package static let example = ApplicationRulesView(
+        application: "web.shop", missing: ["allow read on topic payments.orders to web.shop"],
+        surplus: ["allow read on topic payments.refunds to web.shop"],
+        extra: ["allow read on group legacy to web.shop"], unsupported: ["deny delete on topic web.clicks to web.shop"],
+        lastRepair: .example)
+    package static let schemaName = "ApplicationRules"
+}
+
+package struct AccessRepairView: APIBody {
+    package var repairedAt: Moment
+    /// At most 100 of each.
+    package var added, removed: [String]
+
+    package init(repairedAt: Moment, added: [String], removed: [String]) {
+        self.repairedAt = repairedAt
+        self.added = added
+        self.removed = removed
+    }
+
+    package static let example = AccessRepairView(
+        repairedAt: .example, added: ["allow all on topic web.* to web.shop"],
+        removed: ["allow read on topic payments.refunds to web.shop"])
+    package static let schemaName = "AccessRepair"
+}

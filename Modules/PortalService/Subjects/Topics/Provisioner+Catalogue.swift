@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Governance
+internal import OrderedCollections
+internal import Primitives
+internal import Tenancy
+internal import WireProtocol
+
+extension Provisioner {
+    /// Brings the catalogue up to date with what the cluster has under these names.
+    func refresh(_ topics: [String], in environment: ClusterEnvironment) async throws {
+        var names = Set(topics).filter { !TopicNamespace.isPlatform($0) }.sorted()[...]
+        while !names.isEmpty {
+            let batch = Array(names.prefix(PortalWorker.batchCount))
+            names = names.dropFirst(batch.count)
+            let seen = try await store.read { rows in
+                try batch.map { try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, $0)) }
+            }
+            let sightings = try await environment.sightings(of: batch)
+            let note: ChangeTerms.Decision<Void> = { draft in
+                for (name, topic) in zip(batch, seen) {
+                    try draft.note(sightings[name], of: name, in: environment.name, seen: topic)
+                }
+            }
+            // Mostly nothing has changed, which a read finds out without waiting for the turn to write.
+            let isCurrent = try await store.read { rows in
+                var draft = Draft(rows, at: .now)
+                try note(&draft)
+                return draft.changes.isEmpty
+            }
+            if !isCurrent { try await store.change(note) }
+        }
+    }
+}
+
+extension ClusterEnvironment {
+    /// Those of the topics that exist, by name.
+    ///
+    /// The dry run of an empty change is answered by the controller. A broker may lag, and a topic that it has not
+    /// heard of must not lose its grants.
+    func sightings(of topics: [String]) async throws -> [String: TopicSighting] {
+        var sightings: [String: TopicSighting] = [:]
+        for outcome in try await admin.alterTopics(topics.map { name in .with { $0.name = name } }, validateOnly: true)
+        where outcome.error?.code != .notFound {
+            sightings[outcome.name] = TopicSighting(
+                id: try outcome.checked().topicID, owner: outcome.configs.first { $0.name == "myelin.owner" }?.value)
+        }
+        return sightings
+    }
+}

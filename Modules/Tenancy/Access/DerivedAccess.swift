@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Primitives
+
+/// The access rules that a cluster should have for the portal's applications, as they follow from the rows.
+///
+/// - SeeAlso: docs/portal/ownership.md
+public struct DerivedAccess: Sendable {
+    public fileprivate(set) var rules: Set<AccessRule> = []
+    /// The users of the applications, including those that are being deleted.
+    fileprivate(set) var users: Set<String> = []
+    /// The rules that are the portal's to remove although they are bound to no topic.
+    fileprivate(set) var removable: Set<AccessControlEntry> = []
+}
+
+extension Rows {
+    /// - Complexity: Proportional to the rows of the scope.
+    public func derivedAccess(in scope: AccessScope) throws -> DerivedAccess {
+        let grants = try grants(in: scope)
+        let applications = try applications(in: scope, with: grants)
+        let topics = try topics(in: scope, of: applications, with: grants)
+        let topicNamed = Dictionary(topics.map { ($0.name, $0) }) { $1 }
+        let owned = Dictionary(grouping: topicNamed.values, by: \.tenant)
+        let taken = Dictionary(grouping: topicNamed.values, by: \.takenFrom)
+        let grantsOf = Dictionary(grouping: grants, by: \.application)
+        var access = DerivedAccess()
+        for application in applications {
+            let (user, tenant) = (application.user, application.tenant)
+            let grants = grantsOf[user] ?? []
+            access.users.insert(user)
+            // Earlier releases, and clusters that cannot bind rules yet, have a grant by the topic's name alone.
+            access.removable.formUnion(grants.map(\.entry))
+            if application.state != .ready {
+                access.removable.formUnion(NameClaim.all(of: tenant).map { $0.entry(for: user) })
+            }
+            guard application.state != .removing else { continue }
+            let holdsName = try find(Tenant.self, tenant)?.holdsName(in: scope.environment) ?? false
+            let claims = holdsName ? application.claims : []
+            if scope.topic == nil { access.rules.formUnion(claims.map { AccessRule($0.entry(for: user)) }) }
+            for topic in owned[tenant] ?? [] { access.rules.formUnion(topic.rules(forOwner: user, with: claims)) }
+            let granted = Dictionary(grouping: grants.filter { $0.opens(topicNamed[$0.topic]) }, by: \.topic)
+            for grant in granted.values.joined() {
+                access.rules.insert(AccessRule(grant.entry, topicID: topicNamed[grant.topic]?.topicID))
+            }
+            for topic in taken[tenant] ?? [] where claims.cover(topic) {
+                access.rules.formUnion(topic.rules(forFormerOwner: user, with: granted[topic.name] ?? []))
+            }
+        }
+        return access
+    }
+}
+
+// MARK: The rules for one topic
+
+extension OwnedTopic {
+    /// An application may do everything with its tenant's topics, but delete only those that an application could
+    /// have made.
+    fileprivate func rules(forOwner user: String, with claims: [NameClaim]) -> [AccessRule] {
+        let isMadeByApplication = createdBy.isEmpty && NameClaim.tenant(ofTopic: name) == tenant
+        return rules(.allow, claims.cover(self) ? [] : [.all], to: user)
+            + rules(.deny, isMadeByApplication ? [] : [.delete], to: user)
+    }
+
+    /// The application's prefix covers the topic, so all that the present owner has not granted is denied.
+    fileprivate func rules(forFormerOwner user: String, with grants: [TopicAccess]) -> [AccessRule] {
+        guard !grants.isEmpty else { return rules(.deny, [.all], to: user) }
+        let allowed = grants.map(\.entry.operation) + [.describe]
+        return rules(.deny, ResourceKind.topic.operations.filter { !allowed.contains($0) }, to: user)
+    }
+
+    /// Empty while the topic's id is unknown, because the rules must not apply to another topic of its name.
+    private func rules(
+        _ permission: AccessControlEntry.Permission, _ operations: [AccessOperation], to user: String
+    ) -> [AccessRule] {
+        guard let topicID else { return [] }
+        return operations.map {
+            AccessRule(
+                AccessControlEntry(permission, $0, on: ResourcePattern(.topic, name), to: .user(user)), topicID: topicID
+            )
+        }
+    }
+}
+
+extension TopicAccess {
+    fileprivate var entry: AccessControlEntry {
+        AccessControlEntry(
+            .allow, operation == .read ? .read : .write, on: ResourcePattern(.topic, topic), to: .user(application))
+    }
+
+    fileprivate func opens(_ topic: OwnedTopic?) -> Bool {
+        guard let topic, state != .removing else { return false }
+        return topicID == nil || topicID == topic.topicID
+    }
+}
+
+extension NameClaim {
+    fileprivate func entry(for user: String) -> AccessControlEntry {
+        AccessControlEntry(.allow, .all, on: pattern, to: .user(user))
+    }
+
+    private var pattern: ResourcePattern {
+        let kind: ResourceKind =
+            switch resource {
+            case .topic: .topic
+            case .group: .group
+            case .transactionalID: .transactionalID
+            }
+        return ResourcePattern(kind, name, isPrefix ? .prefixed : .literal)
+    }
+}
+
+extension [NameClaim] {
+    fileprivate func cover(_ topic: OwnedTopic) -> Bool { cover(.topic, topic.name) }
+
+    public func cover(_ resource: NameClaim.Resource, _ name: String) -> Bool {
+        contains { $0.resource == resource && $0.covers(name) }
+    }
+}

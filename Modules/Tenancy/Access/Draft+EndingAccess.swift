@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+// What becomes of grants and open requests when their topic or application changes.
+extension Draft {
+    mutating func endAccess(to topic: OwnedTopic, because reason: String, by account: Account?) throws {
+        let scope = AccessScope(environment: topic.environment, topic: topic.name)
+        for var request in try liveRequests(in: scope) { try end(&request, .revoked, by: account, reason: reason) }
+    }
+
+    mutating func endAccess(of application: ClientApplication, by account: Account) throws {
+        let scope = AccessScope(environment: application.environment, user: application.user)
+        for var request in try liveRequests(in: scope) {
+            try end(&request, .revoked, by: account, reason: "the application was deleted")
+        }
+        if let repair = try find(AccessRepair.self, application.id) { delete(repair) }
+    }
+
+    /// Makes the grants and open requests of a topic name its id, and lets its present owner decide on them.
+    mutating func passAccess(to topic: OwnedTopic) throws {
+        for var request in try liveRequests(in: AccessScope(environment: topic.environment, topic: topic.name)) {
+            guard var access = request.access else { continue }
+            if !request.concerns(topic) {
+                try end(&request, .revoked, by: nil, reason: "the topic was deleted")
+            } else if request.tenant == topic.tenant {
+                try end(&request, .revoked, by: nil, reason: "the topic belongs to the application's tenant now")
+            } else {
+                let isPassedOn = request.decider != topic.tenant
+                access.topicID = topic.topicID
+                (request.subject, request.decider) = (.access(access), topic.tenant)
+                put(request)
+                if isPassedOn, request.state == .open { try tell(topic.tenant, .requestOpened, about: request) }
+                guard var grant = try find(TopicAccess.self, access.id), grant.request == request.id else { continue }
+                grant.topicID = topic.topicID
+                put(grant)
+            }
+        }
+    }
+
+    /// The requests for access that are open or granted, as this draft has left them.
+    private func liveRequests(in scope: AccessScope) throws -> [ApprovalRequest] {
+        try (grants(in: scope).map(\.request) + openRequests(in: scope).map(\.id))
+            .compactMap { try find(ApprovalRequest.self, $0) }.filter(\.isLive)
+    }
+}
+
+extension Rows {
+    /// The open requests for access to the scope's topic, of the scope's application.
+    func openRequests(in scope: AccessScope) throws -> [ApprovalRequest] {
+        let values: KeyValuePairs<String, String> =
+            switch (scope.user, scope.topic) {
+            case (let user?, let topic?): ["topic": topic, "application": user, "state": "open"]
+            case (let user?, nil): ["application": user, "state": "open"]
+            case (nil, let topic?): ["topic": topic, "state": "open"]
+            case (nil, nil): ["state": "open"]
+            }
+        return try all(ApprovalRequest.self, matching: values, atMost: .max)
+            .filter { $0.access?.environment == scope.environment }
+    }
+}
+
+extension ApprovalRequest {
+    /// Whether the request asks for access to this topic, and not to an earlier one of its name.
+    func concerns(_ topic: OwnedTopic) -> Bool {
+        access?.topicID.map { $0 == topic.topicID } ?? (createdAt >= topic.createdAt)
+    }
+}

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// A topic as the controller of its cluster knows it.
+public struct TopicSighting: Hashable, Sendable {
+    public var id: TopicID
+    /// The topic's `myelin.owner` setting.
+    public var owner: String?
+
+    public init(id: TopicID, owner: String? = nil) {
+        self.id = id
+        self.owner = owner
+    }
+}
+
+/// What people wrote about a topic that was deleted outside the portal. If its tenant's clients make the topic again,
+/// the fields that were masked are masked again.
+struct LostTopic: Row {
+    static let kind = "lost-topic"
+
+    /// That of the `OwnedTopic`.
+    var id: String
+    var tenant: String
+    var description: String
+    var classification: OwnedTopic.Classification
+    var maskedFields: [String]
+}
+
+extension Draft {
+    /// Brings the catalogue up to date with what a cluster has under one name.
+    ///
+    /// - Parameters:
+    ///   - sighting: Nil if the cluster has no such topic.
+    ///   - seen: The row as it was before the portal asked the cluster. If it stands for another topic by now, the
+    ///     sighting may be older than the row, and changes nothing.
+    public mutating func note(
+        _ sighting: TopicSighting?, of name: String, in environment: String, seen: OwnedTopic?
+    ) throws {
+        let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name))
+        guard topic?.topicID == seen?.topicID, topic?.createdAt == seen?.createdAt, topic?.state != .removing
+        else { return }
+        guard let sighting else {
+            // A topic that is yet to be created or restored is not lost.
+            let isRestoring = try retirements(of: name, in: environment).contains { $0.step == .restoring }
+            if seen?.state == .ready, topic?.state == .ready, !isRestoring { try uncatalogTopic(name, in: environment) }
+            return
+        }
+        if let topic, topic.topicID ?? sighting.id == sighting.id { return try bind(topic, to: sighting.id) }
+        try uncatalogTopic(name, in: environment)
+        try catalogTopic(name, id: sighting.id, owner: sighting.owner, in: environment)
+    }
+
+    /// Makes a row for a topic that was found in the cluster.
+    ///
+    /// - Parameter owner: The topic's `myelin.owner` setting. Any client that makes a topic can set it, so it counts
+    ///   only for a name that no tenant claims.
+    public mutating func catalogTopic(_ name: String, id: TopicID? = nil, owner: String?, in environment: String) throws
+    {
+        guard try find(OwnedTopic.self, OwnedTopic.id(environment, name)) == nil else { return }
+        var topic = OwnedTopic(
+            environment: environment, name: name, tenant: "", description: "", state: .ready, createdBy: "",
+            createdAt: now)
+        topic.give(to: try tenant(ofNewTopic: name, labelled: owner, in: environment))
+        if let lost = try find(LostTopic.self, topic.id), lost.tenant == topic.tenant {
+            (topic.description, topic.classification) = (lost.description, lost.classification)
+            topic.maskedFields = lost.maskedFields
+        }
+        put(topic)
+        if let id { try bind(topic, to: id) }
+    }
+
+    /// Removes the row of a topic that the cluster no longer has, and ends its grants, requests and retirement.
+    public mutating func uncatalogTopic(_ name: String, in environment: String) throws {
+        guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else { return }
+        delete(topic)
+        try endAccess(to: topic, because: "the topic was deleted", by: nil)
+        try endRetirement(of: topic, because: "it was deleted by other means, so there is nothing to retire")
+        guard !topic.description.isEmpty || !topic.maskedFields.isEmpty || topic.classification != .internal
+        else { return }
+        put(
+            LostTopic(
+                id: topic.id, tenant: topic.tenant, description: topic.description,
+                classification: topic.classification, maskedFields: topic.maskedFields))
+    }
+
+    /// Records which topic a row and its grants stand for. A topic without an owner goes to the tenant of its name.
+    private mutating func bind(_ known: OwnedTopic, to id: TopicID) throws {
+        var topic = known
+        topic.topicID = id
+        topic.give(
+            to: try topic.tenant.isEmpty ? claimant(ofTopic: topic.name, in: topic.environment) ?? "" : topic.tenant)
+        guard topic != known else { return }
+        put(topic)
+        if let lost = try find(LostTopic.self, topic.id) { delete(lost) }
+        try passAccess(to: topic)
+    }
+}
+
+extension Rows {
+    /// Empty if the topic has no owner.
+    fileprivate func tenant(ofNewTopic name: String, labelled owner: String?, in environment: String) throws -> String {
+        if let claimant = try claimant(ofTopic: name, in: environment) { return claimant }
+        guard try NameClaim.tenant(ofTopic: name).flatMap({ try find(DeletedTenant.self, $0) }) == nil, let owner,
+            try find(Tenant.self, owner)?.holdsName(in: environment) == true
+        else { return "" }
+        return owner
+    }
+
+    /// The tenant whose applications may use a topic because of its name; nil if there is none.
+    fileprivate func claimant(ofTopic name: String, in environment: String) throws -> String? {
+        guard let claimant = NameClaim.tenant(ofTopic: name) else { return nil }
+        return try find(Tenant.self, claimant)?.holdsName(in: environment) == true ? claimant : nil
+    }
+
+    /// The names for which `Draft.note` would change something, sorted.
+    ///
+    /// - Parameter ids: The topics of the cluster, by name.
+    public func outdatedTopics(in environment: String, given ids: [String: TopicID]) throws -> [String] {
+        let known = try all(OwnedTopic.self, where: "environment", is: environment)
+        let outdated = try known.filter { topic in
+            guard topic.state == .ready else { return false }
+            if topic.topicID == nil || topic.topicID != ids[topic.name] { return true }
+            return try topic.tenant.isEmpty && claimant(ofTopic: topic.name, in: environment) != nil
+        }
+        return (outdated.map(\.name) + Set(ids.keys).subtracting(known.map(\.name))).sorted()
+    }
+}
