@@ -135,6 +135,7 @@ class World:
             return email
         make = {
             "tenant": lambda: self.tenant,
+            "key": lambda: 1,
             "month": lambda: time.strftime("%Y-%m", time.gmtime()),
             "application": lambda: new_key(self.admin, self.tenant)["name"],
             "topic": lambda: self._topic(self.admin, self.tenant),

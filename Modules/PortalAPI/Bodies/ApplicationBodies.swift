@@ -4,35 +4,72 @@ package import Tenancy
 package import Text
 
 extension ProvisioningState: Choice {}
+extension Program: Choice {}
+extension NameClaim.Resource: Choice {}
 
 package struct NewApplication: APIBody {
     package var name: String
     package var environment: String?
+    /// Absent: a plain client.
+    package var program: Program?
 
-    package init(name: String, environment: String? = nil) {
+    package init(name: String, environment: String? = nil, program: Program? = nil) {
         self.name = name
         self.environment = environment
+        self.program = program
     }
 
-    package static let example = NewApplication(name: "billing", environment: "production")
+    package static let example = NewApplication(name: "billing", environment: "production", program: .client)
     package static let rules: [String: JSONValue] = ["name": .name]
 }
 
-/// Only this response contains the password.
+package struct ApplicationChange: APIBody {
+    package var program: Program
+
+    package init(program: Program) { self.program = program }
+
+    package static let example = ApplicationChange(program: .kafkaStreams)
+}
+
+/// A file of settings for the program that an application is.
+package struct ProgramFile: APIBody {
+    package var fileName, text: String
+    /// What each source connector needs among its own settings; absent unless the program is Connect.
+    package var connectorConfig: [String: String]?
+
+    package init(fileName: String, text: String, connectorConfig: [String: String]?) {
+        self.fileName = fileName
+        self.text = text
+        self.connectorConfig = connectorConfig
+    }
+
+    package static let example = ProgramFile(
+        fileName: "worker.properties", text: "group.id=workers__payments.billing\n…",
+        connectorConfig: ["topic.prefix": "payments.billing"])
+}
+
+/// The settings of an application. They contain the password only in the response that issues a key.
 package struct ApplicationKey: APIBody {
     package var name, principal: String
     /// What a Kafka client needs, by Kafka's names.
     package var clientConfig: [String: String]
     /// What a client of the schema registry needs. It is separate because Kafka clients refuse unknown settings.
     package var registryConfig: [String: String]?
+    /// Absent for a plain client.
+    package var programSettings: ProgramFile?
+    /// The number of the key that was issued.
+    package var number: Int?
 
     package init(
-        name: String, principal: String, clientConfig: [String: String], registryConfig: [String: String]? = nil
+        name: String, principal: String, clientConfig: [String: String], registryConfig: [String: String]? = nil,
+        programSettings: ProgramFile? = nil, number: Int? = nil
     ) {
         self.name = name
         self.principal = principal
         self.clientConfig = clientConfig
         self.registryConfig = registryConfig
+        self.programSettings = programSettings
+        self.number = number
     }
 
     package static let example = ApplicationKey(
@@ -40,7 +77,34 @@ package struct ApplicationKey: APIBody {
         clientConfig: [
             "bootstrap.servers": "127.0.0.1:9092", "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512",
             "sasl.username": "payments.billing", "sasl.password": "…", "ssl.ca.pem": "…",
-        ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"])
+        ], registryConfig: ["url": "https://127.0.0.1:8081", "basic.auth.user.info": "payments.billing:…"],
+        programSettings: .example, number: 1)
+}
+
+/// A key that works.
+package struct KeyEntry: APIBody {
+    package var number: Int
+    package var issuedAt: Moment
+
+    package init(number: Int, issuedAt: Moment) {
+        self.number = number
+        self.issuedAt = issuedAt
+    }
+
+    package static let example = KeyEntry(number: 1, issuedAt: .example)
+}
+
+/// Names that an application may use as its tenant's own.
+package struct ClaimedNames: APIBody {
+    package var resource: NameClaim.Resource
+    package var prefix: String
+
+    package init(resource: NameClaim.Resource, prefix: String) {
+        self.resource = resource
+        self.prefix = prefix
+    }
+
+    package static let example = ClaimedNames(resource: .topic, prefix: "payments.")
 }
 
 package struct ApplicationView: APIBody {
@@ -48,12 +112,18 @@ package struct ApplicationView: APIBody {
     package var state: ProvisioningState
     package var createdBy: String
     package var createdAt: Moment
-    /// When it got its password; absent while it has none.
+    /// When it got its newest key; absent while it has none.
     package var keyedAt: Moment?
+    // These three are optional so that the tool can read the answers of older portals.
+    package var program: Program?
+    /// The older key comes first.
+    package var keys: [KeyEntry]?
+    package var names: [ClaimedNames]?
 
     package init(
         name: String, principal: String, tenant: String, environment: String, state: ProvisioningState,
-        createdBy: String, createdAt: Moment, keyedAt: Moment? = nil
+        createdBy: String, createdAt: Moment, keyedAt: Moment? = nil, program: Program? = nil,
+        keys: [KeyEntry]? = nil, names: [ClaimedNames]? = nil
     ) {
         self.name = name
         self.principal = principal
@@ -63,10 +133,14 @@ package struct ApplicationView: APIBody {
         self.createdBy = createdBy
         self.createdAt = createdAt
         self.keyedAt = keyedAt
+        self.program = program
+        self.keys = keys
+        self.names = names
     }
 
     package static let example = ApplicationView(
         name: "payments.billing", principal: "User:payments.billing", tenant: "payments", environment: "production",
-        state: .ready, createdBy: "ann@example.com", createdAt: .example, keyedAt: .example)
+        state: .ready, createdBy: "ann@example.com", createdAt: .example, keyedAt: .example, program: .client,
+        keys: [.example], names: [.example])
     package static let schemaName = "Application"
 }

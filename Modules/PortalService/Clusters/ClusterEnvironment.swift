@@ -47,17 +47,9 @@ package struct ClusterEnvironment: Sendable {
     }
 }
 
-// MARK: Keys
+// MARK: Clients
 
 extension ClusterEnvironment {
-    /// Gives an application a new password, and returns what its client needs, by Kafka's names of the settings.
-    func giveKey(to application: ClientApplication, password: String) async throws -> [String: String] {
-        var config = try await clientConfig(of: application.user)
-        try await admin.setPassword(password, of: application.user, for: .scramSHA512)
-        config["sasl.password"] = password
-        return config
-    }
-
     /// The client settings of an application, without the password.
     package func clientConfig(of user: String) async throws -> [String: String] {
         let endpoint = try await clientEndpoint()
@@ -67,15 +59,6 @@ extension ClusterEnvironment {
         ]
         if endpoint.securityProtocol == "SASL_SSL" { config["ssl.ca.pem"] = clientTrust }
         return config
-    }
-
-    /// Removes an application's password, which also closes its connections.
-    func takeKey(from application: ClientApplication) async throws {
-        for mechanism in SaslMechanism.scram {
-            try await ignoring(.notFound) { () async throws(RPCError) in
-                try await admin.removePassword(of: application.user, for: mechanism)
-            }
-        }
     }
 
     /// The brokers' SASL listeners, preferring those with TLS.

@@ -15,8 +15,10 @@ public struct ClientApplication: ProvisionedRow {
     public var trouble: ProvisioningTrouble?
     public var createdBy: String
     public var createdAt: Timestamp
-    /// When the application's password was last issued; nil if it has none.
-    public var keyedAt: Timestamp?
+    /// When the newest of the application's keys was issued; nil if it has none.
+    public internal(set) var keyedAt: Timestamp?
+    /// nil until the first key, and in rows that were written before an application could have two.
+    var keyRing: KeyRing?
     /// nil for a plain client, and in rows that were written before applications could say what they are.
     var declaredProgram: Program?
 
@@ -77,17 +79,6 @@ extension Draft {
         application.ask(for: .requested)
         put(application)
         return application
-    }
-
-    /// Records that an application's password was issued or removed.
-    ///
-    /// - Throws: `.notFound` if the application was deleted meanwhile.
-    public mutating func noteKey(of done: ClientApplication, isSet: Bool) throws {
-        guard var application = try find(ClientApplication.self, done.id), application.createdAt == done.createdAt,
-            application.state != .removing
-        else { throw TenancyRefusal.notFound("application", name: done.user) }
-        application.keyedAt = isSet ? now : nil
-        put(application)
     }
 
     /// Starts deleting an application, its credentials and its access.

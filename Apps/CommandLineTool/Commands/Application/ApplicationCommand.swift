@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import PortalAPI
+import Tenancy
 import Text
 
 struct ApplicationCommand: ParsableCommand {
@@ -9,14 +10,15 @@ struct ApplicationCommand: ParsableCommand {
         commandName: "app", abstract: "Manages applications: the programs of a tenant, and the keys they log in with.",
         discussion: """
             payments.billing may use every topic, group and transactional id that begins with payments.
+            With --program it also gets the names that Connect, Debezium or Quix Streams need.
 
             EXAMPLES:
               myelin app create payments.billing
               myelin app rotate payments.billing --file billing.properties
             """,
         subcommands: [
-            ApplicationList.self, ApplicationCreate.self, ApplicationRotate.self, ApplicationRevoke.self,
-            ApplicationDelete.self,
+            ApplicationList.self, ApplicationCreate.self, ApplicationSet.self, ApplicationSettings.self,
+            ApplicationKeyCommand.self, ApplicationRotate.self, ApplicationRevoke.self, ApplicationDelete.self,
         ])
 }
 
@@ -38,8 +40,12 @@ struct EnvironmentOptions: ParsableArguments {
 
 /// Where the settings of a client go.
 struct ClientSettingsOptions: ParsableArguments {
-    @Option(help: "properties for Java, librdkafka for kcat -F and clients in C, Python, Go and .NET, or json.")
-    var form: ClientForm = .properties
+    @Option(
+        help: """
+            properties for Java, librdkafka for kcat -F and clients in C, Python, Go and .NET, or json. Without it: \
+            the file of the application's program, or properties for a plain client.
+            """)
+    var form: ClientForm?
 
     @Option(
         name: [.customShort("f"), .long],
@@ -48,24 +54,40 @@ struct ClientSettingsOptions: ParsableArguments {
         completion: .file())
     var file: String?
 
-    /// Prints or writes the settings. The portal returns the password only this once.
-    fileprivate func show(
-        _ key: ApplicationKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment
-    ) throws {
+    /// Prints or writes the settings. The portal returns a password only this once.
+    func show(_ key: ApplicationKey, _ deed: String, as format: OutputFormat, in context: CommandEnvironment) throws {
         let settings = ClientSettings(key.clientConfig)
+        let programText = form == nil ? key.programSettings?.text : nil
         var fields: [JSONMember] = [.init("name", .string(key.name)), .init("principal", .string(key.principal))]
+        if let number = key.number { fields.append(.init("number", .number("\(number)"))) }
         guard let file else {
             guard format == .table else {
                 fields.append(.init("clientConfig", settings.document))
+                if let program = key.programSettings { fields.append(.init("programSettings", program.document)) }
                 return try context.show(Sentence("", .object(fields)), as: format)
             }
-            context.console.note("\(deed) \(key.name); its password is shown this once".printable)
-            return try context.console.write(Array(settings.text(as: form).utf8))
+            if key.clientConfig["sasl.password"] != ProgramSettings.passwordPlaceholder {
+                context.console.note("\(deed) \(key.name); its password is shown this once".printable)
+            }
+            return try context.console.write(Array((programText ?? settings.text(as: form ?? .properties)).utf8))
         }
-        try settings.write(as: form, to: file)
+        if let programText {
+            try WholeFile.write(programText, to: file)
+        } else {
+            try settings.write(as: form ?? .properties, to: file)
+        }
         fields.append(.init("file", .string(file)))
         try context.show(
             Sentence("\(deed) \(key.name); what its client needs is in \(file)", .object(fields)), as: format)
+    }
+}
+
+extension ProgramFile {
+    fileprivate var document: JSONValue {
+        [
+            "fileName": .string(fileName), "text": .string(text),
+            "connectorConfig": connectorConfig.map { ClientSettings($0).document } ?? .null,
+        ]
     }
 }
 
@@ -76,10 +98,15 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
             EXAMPLES:
               myelin app create payments.billing --file billing.properties
               myelin app create payments.reports --form librdkafka --file reports.conf
+              myelin app create payments.cdc --program debezium --file worker.properties
               myelin app create payments.audit --output json
             """)
 
     @OptionGroup var application: ApplicationOptions
+
+    @Option(help: "What the application is. Without it: a plain client.")
+    var program: Program?
+
     @OptionGroup var settings: ClientSettingsOptions
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
@@ -93,7 +120,7 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key: ApplicationKey = try await portal.call(.create(name, in: application.environment.environment))
+        let key: ApplicationKey = try await portal.call(.create(name, in: application.environment.environment, as: program))
         try settings.show(key, "created application", as: outputOptions.output, in: context)
     }
 }
@@ -111,18 +138,18 @@ struct ApplicationName: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension PortalCall {
-    static func create(_ application: ApplicationName, in environment: String?) -> PortalCall {
+    static func create(_ application: ApplicationName, in environment: String?, as program: Program? = nil) -> PortalCall {
         PortalCall(
             .post, "tenants", application.tenant, "applications",
-            body: NewApplication(name: application.name, environment: environment))
+            body: NewApplication(name: application.name, environment: environment, program: program))
     }
 }
 
 struct ApplicationRotate: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rotate", abstract: "Gives an application a new password in place of the old one.",
+        commandName: "rotate", abstract: "Gives an application a new key in place of all that it has.",
         discussion: """
-            Connections that are open stay; new ones need the new password.
+            The old keys end at once, with their connections. To change keys without a pause, use 'myelin app key add'.
 
             EXAMPLES:
               myelin app rotate payments.billing --file billing.properties
@@ -143,7 +170,7 @@ struct ApplicationRotate: ParsableCommand, PortalCommand {
 
 struct ApplicationRevoke: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "Takes the password of an application away, and ends its connections.",
+        commandName: "revoke", abstract: "Ends all keys of an application, and its connections.",
         discussion: """
             EXAMPLES:
               myelin app revoke payments.billing
@@ -169,7 +196,7 @@ struct ApplicationRevoke: ParsableCommand, PortalCommand {
 
 struct ApplicationDelete: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Deletes an application with its key and its access.",
+        commandName: "delete", abstract: "Deletes an application with its keys and its access.",
         discussion: """
             Topics stay as they are.
 

@@ -41,7 +41,7 @@ private struct ApplicationListReport: Report {
                     [
                         "name": .string($0.name), "tenant": .string($0.tenant), "environment": .string($0.environment),
                         "state": .string($0.state.rawValue), "createdBy": .string($0.createdBy),
-                        "keyedAt": .optional($0.keyedAt?.text),
+                        "keyedAt": .optional($0.keyedAt?.text), "program": .string(($0.program ?? .client).rawValue),
                     ]
                 })
         ]
@@ -49,12 +49,12 @@ private struct ApplicationListReport: Report {
 
     func lines(on terminal: Terminal) -> [String] {
         guard !applications.isEmpty else { return ["no applications; make one: myelin app create TENANT.NAME"] }
-        var table = Table([.text("APPLICATION"), .text("CLUSTER"), .text("KEY SINCE"), .text("MADE BY")])
+        var table = Table([.text("APPLICATION"), .text("CLUSTER"), .text("KEY SINCE"), .text("MADE BY"), .text("PROGRAM")])
         for application in applications {
             table.add([
                 Cell(application.name), Cell(application.environment),
                 Cell(application.state == .ready ? application.keyedAt?.text ?? "no key" : application.state.rawValue),
-                Cell(application.createdBy),
+                Cell(application.createdBy), Cell((application.program ?? .client).rawValue),
             ])
         }
         return table.lines(on: terminal)

@@ -2,6 +2,7 @@
 
 import ArgumentParser
 import Foundation
+import Tenancy
 import Text
 
 /// The forms in which clients read their settings.
@@ -30,7 +31,7 @@ package struct ClientSettings: Sendable {
     package func text(as form: ClientForm, authorityPath: String? = nil) -> String {
         switch form {
         case .json: document.json + "\n"
-        case .properties: lines(javaSettings)
+        case .properties: lines(settings.forJava)
         case .librdkafka: librdkafkaText(authorityPath)
         }
     }
@@ -48,22 +49,6 @@ package struct ClientSettings: Sendable {
 
     private func lines(_ settings: [String: String]) -> String {
         settings.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)\n" }.joined()
-    }
-
-    private var javaSettings: [String: String] {
-        var java = settings
-        if let user = java.removeValue(forKey: "sasl.username"),
-            let password = java.removeValue(forKey: "sasl.password")
-        {
-            java["sasl.jaas.config"] =
-                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"\(user)\" password=\"\(password)\";"
-        }
-        if let authority = java.removeValue(forKey: Self.authority) {
-            java["ssl.truststore.type"] = "PEM"
-            // Java reads \n as the end of a line.
-            java["ssl.truststore.certificates"] = authority.split(separator: "\n").joined(separator: "\\n")
-        }
-        return java
     }
 
     private func librdkafkaText(_ authorityPath: String?) -> String {

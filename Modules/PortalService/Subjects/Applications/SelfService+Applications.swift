@@ -12,53 +12,33 @@ extension SelfService {
     }
 
     /// Creates an application with a key. The portal returns the password once and does not store it.
-    ///
-    /// - Returns: the application, and what its client needs, by Kafka's names of the settings.
     package func createApplication(
-        _ name: String, of tenant: String, in environment: String? = nil, by account: Account
-    ) async throws -> (application: ClientApplication, clientConfig: [String: String]) {
+        _ name: String, of tenant: String, in environment: String? = nil, as program: Program = .client,
+        by account: Account
+    ) async throws -> ReadySettings {
         let environment = try self.environment(environment)
         // Fail before storing anything if the cluster has no SASL listener.
         _ = try await environment.clientEndpoint()
         let application = try await store.change {
-            try $0.createApplication(name, of: tenant, in: environment.name, by: account)
+            try $0.createApplication(name, of: tenant, in: environment.name, as: program, by: account)
         }
-        return (application, try await giveKey(to: try await provisioner.settled(application), in: environment))
+        return try await issue(application.replacementKey, to: try await provisioner.settled(application))
     }
 
-    /// Replaces the password of an application. The old password stops working.
-    package func rotateKey(
-        of user: String, in environment: String? = nil, by account: Account
-    ) async throws -> [String: String] {
+    /// Changes what an application is. It gains the names of the new program, and loses those of the old one.
+    package func setProgram(
+        _ program: Program, of user: String, in environment: String? = nil, by account: Account
+    ) async throws -> ClientApplication {
         let environment = try self.environment(environment)
-        let application = try await store.read {
-            try $0.application(user, in: environment.name, for: account, as: .developer)
+        let application = try await store.change {
+            try $0.setProgram(program, of: user, in: environment.name, by: account)
         }
-        return try await giveKey(to: application, in: environment)
+        return try await provisioner.settled(application)
     }
 
-    private func giveKey(
-        to application: ClientApplication, in environment: ClusterEnvironment
-    ) async throws -> [String: String] {
-        let config = try await environment.giveKey(to: application, password: Secret.random(count: 32))
-        do {
-            try await store.change { try $0.noteKey(of: application, isSet: true) }
-        } catch let refusal as TenancyRefusal {
-            // The application was deleted meanwhile, and the deletion may have run before the password was set.
-            try await environment.takeKey(from: application)
-            throw refusal
-        }
-        return config
-    }
-
-    /// Takes the password of an application away: it can do nothing until it gets a new one.
-    package func revokeKey(of user: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try self.environment(environment)
-        let application = try await store.read {
-            try $0.application(user, in: environment.name, for: account, as: .developer)
-        }
-        try await environment.takeKey(from: application)
-        try await store.change { try $0.noteKey(of: application, isSet: false) }
+    /// The settings of an application, without a password.
+    package func settings(of application: ClientApplication) async throws -> ReadySettings {
+        try await environment(application.environment).readySettings(of: application)
     }
 
     package func deleteApplication(_ user: String, in environment: String? = nil, by account: Account) async throws {

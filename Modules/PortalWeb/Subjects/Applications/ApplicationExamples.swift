@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Tenancy
+
 extension ApplicationsView {
     static let examples = [
         ApplicationsView(
@@ -20,8 +22,10 @@ extension ApplicationsView {
 extension ApplicationPage {
     static let examples = [
         ApplicationPage(
-            application: "reports.daily", team: "reports", teamHref: .team("reports"), tags: ["production"],
-            keyed: .example, trouble: "The cluster does not know it yet.",
+            application: "reports.daily", team: "reports", program: "Quix Streams",
+            settingsHref: .program(of: "reports.daily"), teamHref: .team("reports"), tags: ["production"],
+            keys: [Key(number: 1, issued: .example), Key(number: 2, issued: .example)],
+            trouble: "The cluster does not know it yet.", claims: [Claim(things: "Topics", prefix: "changelog__reports.")],
             grants: [
                 Grant(
                     topic: "payments.orders", topicHref: .topic("payments.orders"), operation: "read",
@@ -30,12 +34,18 @@ extension ApplicationPage {
     ]
 }
 
+extension ProgramView {
+    static let examples = [nil, "payments.billing"].map {
+        ProgramView(.kafkaStreams, fileName: "streams.properties", text: "application.id=payments.billing", pageTitle: $0)
+    }
+}
+
 extension KeyView {
     static let examples = [
         KeyView(
             heading: "payments.billing is ready", application: "payments.billing",
             settings: [Setting(setting: "sasl.password", set: "x7Kq")], registryURL: "https://127.0.0.1:8081",
-            trust: "PEM", trustHref: "data:application/x-pem-file,PEM",
+            trust: "PEM", trustHref: "data:application/x-pem-file,PEM", programFile: ProgramView.examples[0],
             snippets: [.example(to: .write, password: "x7Kq")], nextHref: .topic("payments.orders"),
             nextText: "Go to payments.orders")
     ]

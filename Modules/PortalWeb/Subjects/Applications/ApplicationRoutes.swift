@@ -17,14 +17,29 @@ extension APIServer {
             Route(
                 .get, "applications/{application}", "One application", .viewer, query: [.environment], use: application),
             Route(
+                .patch, "applications/{application}", "Say which program an application is", .developer,
+                query: [.environment], use: changeApplication),
+            Route(
+                .get, "applications/{application}/settings", "What its client needs, without the password", .viewer,
+                query: [.environment], use: applicationSettings),
+            Route(
                 .delete, "applications/{application}", "Delete an application with its access", .admin,
                 query: [.environment], use: deleteApplication),
             Route(
-                .post, "applications/{application}/key", "Give an application a new password in place of the old one",
+                .post, "applications/{application}/key", "Give an application a new key in place of all that it has",
                 .developer, query: [.environment], use: rotateKey),
             Route(
-                .delete, "applications/{application}/key", "Take the password of an application away", .developer,
+                .delete, "applications/{application}/key", "End all keys of an application", .developer,
                 query: [.environment], use: revokeKey),
+            Route(
+                .post, "applications/{application}/keys", "Give an application a second key", .developer,
+                query: [.environment], use: addKey),
+            Route(
+                .get, "applications/{application}/keys/{key}", "When a key was issued", .viewer, query: [.environment],
+                use: keyEntry),
+            Route(
+                .delete, "applications/{application}/keys/{key}", "End one key, by its number", .developer,
+                query: [.environment], use: endKey),
         ]
     }
 
@@ -34,9 +49,21 @@ extension APIServer {
     }
 
     private func createApplication(_ call: Call, _ new: NewApplication) async throws -> Created<ApplicationKey> {
-        let (application, config) = try await call.service.createApplication(
-            new.name, of: call.path("tenant"), in: new.environment, by: call.account)
-        return Created(try await key(of: application, config))
+        let settings = try await call.service.createApplication(
+            new.name, of: call.path("tenant"), in: new.environment, as: new.program ?? .client, by: call.account)
+        return Created(try await key(with: settings))
+    }
+
+    private func changeApplication(_ call: Call, _ change: ApplicationChange) async throws -> OK<ApplicationView> {
+        let application = try await call.service.setProgram(
+            change.program, of: call.path("application"), in: call.query(.environment), by: call.account)
+        return OK(ApplicationView(application))
+    }
+
+    private func applicationSettings(_ call: Call) async throws -> OK<ApplicationKey> {
+        let application = try await service.application(
+            call.path("application"), in: call.query(.environment), for: call.account)
+        return OK(try await key(with: service.settings(of: application)))
     }
 
     private func application(_ call: Call) async throws -> OK<ApplicationView> {
@@ -52,17 +79,39 @@ extension APIServer {
     }
 
     private func rotateKey(_ call: Call) async throws -> Created<ApplicationKey> {
-        let (name, environment) = (try call.path("application"), call.query(.environment))
-        let config = try await service.rotateKey(of: name, in: environment, by: call.account)
-        return Created(try await key(of: service.application(name, in: environment, for: call.account), config))
+        let settings = try await service.rotateKey(
+            of: call.path("application"), in: call.query(.environment), by: call.account)
+        return Created(try await key(with: settings))
     }
 
-    private func key(of application: ClientApplication, _ config: [String: String]) async throws -> ApplicationKey {
-        let registry = try await service.environment(application.environment).registryURL().map {
-            ["url": $0, "basic.auth.user.info": "\(application.user):\(config["sasl.password"] ?? "")"]
-        }
+    private func addKey(_ call: Call) async throws -> Created<ApplicationKey> {
+        let settings = try await service.addKey(
+            to: call.path("application"), in: call.query(.environment), by: call.account)
+        return Created(try await key(with: settings))
+    }
+
+    private func key(with settings: ReadySettings) async throws -> ApplicationKey {
+        let (application, password) = (settings.application, settings.clientConfig["sasl.password"])
+        let login = "\(application.user):\(password ?? ProgramSettings.passwordPlaceholder)"
+        let registryURL = try await service.environment(application.environment).registryURL()
         return ApplicationKey(
-            name: application.user, principal: application.principal, clientConfig: config, registryConfig: registry)
+            name: application.user, principal: application.principal, clientConfig: settings.clientConfig,
+            registryConfig: registryURL.map { ["url": $0, "basic.auth.user.info": login] },
+            programSettings: settings.program.map {
+                ProgramFile(fileName: $0.fileName, text: $0.text, connectorConfig: $0.connectorConfig)
+            }, number: password == nil ? nil : application.keys.last?.number)
+    }
+
+    private func keyEntry(_ call: Call) async throws -> OK<KeyEntry> {
+        let application = try await service.application(
+            call.path("application"), in: call.query(.environment), for: call.account)
+        return OK(KeyEntry(try application.key(numbered: call.path("key"))))
+    }
+
+    private func endKey(_ call: Call) async throws -> Done {
+        try await service.endKey(
+            call.path("key"), of: call.path("application"), in: call.query(.environment), by: call.account)
+        return Done()
     }
 
     private func revokeKey(_ call: Call) async throws -> Done {
@@ -71,11 +120,18 @@ extension APIServer {
     }
 }
 
+extension KeyEntry {
+    fileprivate init(_ key: IssuedKey) { self.init(number: key.number, issuedAt: Moment(key.issuedAt)) }
+}
+
 extension ApplicationView {
     fileprivate init(_ application: ClientApplication) {
         self.init(
             name: application.user, principal: application.principal, tenant: application.tenant,
             environment: application.environment, state: application.state, createdBy: application.createdBy,
-            createdAt: Moment(application.createdAt), keyedAt: application.keyedAt.map(Moment.init))
+            createdAt: Moment(application.createdAt), keyedAt: application.keyedAt.map(Moment.init),
+            program: application.program,
+            keys: application.keys.map(KeyEntry.init),
+            names: application.claims.map { ClaimedNames(resource: $0.resource, prefix: $0.name) })
     }
 }

@@ -17,6 +17,7 @@ struct KeyView: PageContent {
     let registryURL: String?
     let trust: String?
     let trustHref: String
+    let programFile: ProgramView?
     let snippets: [Snippets]
     let nextHref: PagePath
     let nextText: String
@@ -29,13 +30,10 @@ extension PortalPages {
 
     /// The only page that ever shows an application's password.
     ///
-    /// - Parameters:
-    ///   - config: What the application's client needs.
-    ///   - awaited: The topic whose first event the page waits for; nil: it waits for none.
-    func keyPage(
-        for application: ClientApplication, _ config: [String: String], _ heading: String,
-        awaiting awaited: String? = nil
-    ) async throws -> PageAnswer {
+    /// - Parameter awaited: The topic whose first event the page waits for; nil: it waits for none.
+    func keyPage(_ ready: ReadySettings, _ heading: String, awaiting awaited: String? = nil) async throws -> PageAnswer
+    {
+        let (application, config) = (ready.application, ready.clientConfig)
         let environment = try service.environment(application.environment)
         let client = ClientSettings(
             config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
@@ -53,7 +51,7 @@ extension PortalPages {
             settings: Self.settings.compactMap { name in config[name].map { KeyView.Setting(setting: name, set: $0) } },
             registryURL: await environment.registryURL(), trust: client.trust,
             trustHref: "data:application/x-pem-file,\((client.trust ?? "").formEncoded)",
-            snippets: snippets, nextHref: topicHref ?? .newTopic,
+            programFile: ProgramView(ready), snippets: snippets, nextHref: topicHref ?? .newTopic,
             nextText: topic.map { "Go to \($0)" } ?? "Make a topic for its events")
         return .page(PageView(heading, at: awaited == nil ? .applications : .home, view))
     }

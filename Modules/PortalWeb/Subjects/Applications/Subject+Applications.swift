@@ -8,7 +8,7 @@ extension Subject {
     static let applications = Subject(
         routes: \.applicationRoutes,
         pages: \.applicationPages,
-        contents: [ApplicationsView.self, ApplicationPage.self, KeyView.self],
+        contents: [ApplicationsView.self, ApplicationPage.self, KeyView.self, ProgramView.self],
         templates: [Template("snippets", PackageResources.snippets_mustache)] + Snippets.templates,
         provisionedRows: [ClientApplication.self],
         indexedMembers: ["state", "tenant"])
@@ -19,6 +19,11 @@ extension PagePath {
     static let newApplication = PagePath("applications", "new")
     static func application(_ application: String) -> PagePath { PagePath("applications", application) }
     static func rotateKey(of application: String) -> PagePath { PagePath("applications", application, "key") }
+    static func addKey(to application: String) -> PagePath { PagePath("applications", application, "keys") }
+    static func endKey(_ key: String, of application: String) -> PagePath {
+        PagePath("applications", application, "keys", key, "end")
+    }
+    static func program(of application: String) -> PagePath { PagePath("applications", application, "program") }
     static func revokeKey(of application: String) -> PagePath { PagePath("applications", application, "revoke") }
     static func deleteApplication(_ application: String) -> PagePath { PagePath("applications", application, "delete") }
 }

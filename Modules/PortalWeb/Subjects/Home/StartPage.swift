@@ -70,10 +70,9 @@ extension PortalPages {
             if outlook.topic != nil {
                 _ = try await service.createTopic(plan.topic, of: plan.team, in: environment.name, by: visit.account)
             }
-            let (application, config) = try await service.createApplication(
+            let settings = try await service.createApplication(
                 plan.application, of: plan.team, in: environment.name, by: visit.account)
-            return try await keyPage(
-                for: application, config, "Ready for your first event", awaiting: plan.topicName)
+            return try await keyPage(settings, "Ready for your first event", awaiting: plan.topicName)
         }
     }
 }

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct ApplicationKeyCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "key", abstract: "Changes the key of an application without a pause.",
+        discussion: """
+            Add a second key, move the application to it, then end the first.
+
+            EXAMPLES:
+              myelin app key add payments.billing --file billing.properties
+              myelin app key end payments.billing 1
+            """,
+        subcommands: [ApplicationKeyList.self, ApplicationKeyAdd.self, ApplicationKeyEnd.self])
+}
+
+struct ApplicationKeyList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists the keys of an application, the older one first.",
+        discussion: """
+            EXAMPLES:
+              myelin app key list payments.billing
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let view: ApplicationView = try await portal.call(
+            PortalCall(.get, "applications", application.name, query: application.environment.query))
+        // An older portal knows one key at most, and gives only its date.
+        let keys = view.keys ?? view.keyedAt.map { [KeyEntry(number: 1, issuedAt: $0)] } ?? []
+        try context.show(KeyListReport(application: view.name, keys: keys), as: outputOptions.output)
+    }
+}
+
+private struct KeyListReport: Report {
+    let application: String
+    let keys: [KeyEntry]
+
+    var document: JSONValue {
+        ["keys": .array(keys.map { ["number": .number("\($0.number)"), "issuedAt": .string($0.issuedAt.text)] })]
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        guard !keys.isEmpty else { return ["no keys; make one: myelin app key add \(application)".printable] }
+        var table = Table([.text("KEY"), .text("ISSUED")])
+        for key in keys { table.add([Cell("\(key.number)"), Cell(key.issuedAt.text)]) }
+        return table.lines(on: terminal)
+    }
+}
+
+struct ApplicationKeyAdd: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add", abstract: "Gives an application a second key. Both work until you end one.",
+        discussion: """
+            EXAMPLES:
+              myelin app key add payments.billing --file billing.properties
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+    @OptionGroup var settings: ClientSettingsOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let key: ApplicationKey = try await portal.call(
+            PortalCall(.post, "applications", application.name, "keys", query: application.environment.query))
+        try settings.show(key, "added a key to", as: outputOptions.output, in: context)
+    }
+}
+
+struct ApplicationKeyEnd: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "end", abstract: "Ends one key of an application, and the connections that logged in with it.",
+        discussion: """
+            EXAMPLES:
+              myelin app key end payments.billing 1
+              myelin app key end payments.billing 1 --yes
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+
+    @Argument(help: "Number of the key, as 'myelin app key list' shows it.")
+    var number: Int
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let (name, query) = (application.name, application.environment.query)
+        let ending = Destruction(
+            verb: "revoke", subject: "key \(number) of \(name)", name: name,
+            loss: "Whatever still logs in with key \(number) of \(name) is cut off.",
+            existing: PortalCall(.get, "applications", name, "keys", "\(number)", query: query),
+            call: PortalCall(.delete, "applications", name, "keys", "\(number)", query: query))
+        try await ending.perform(confirmation, at: portal, as: outputOptions.output, in: context)
+    }
+}

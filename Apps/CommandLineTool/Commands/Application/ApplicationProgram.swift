@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import ArgumentParser
+import PortalAPI
+public import Tenancy
+import Text
+
+extension Program: ExpressibleByArgument {
+    public init?(argument: String) { self.init(rawValue: argument.lowercased()) }
+}
+
+struct ApplicationSet: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "set", abstract: "Says which program an application is.",
+        discussion: """
+            It gets the names that the program needs, and loses those that only the other one needed. Its keys stay.
+
+            EXAMPLES:
+              myelin app set payments.totals --program quix-streams
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+
+    @Option(help: "What the application is.")
+    var program: Program
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let name = application.name
+        try await portal.perform(
+            PortalCall(
+                .patch, "applications", name, query: application.environment.query,
+                body: ApplicationChange(program: program)))
+        try context.show(
+            Sentence(
+                "\(name) is \(program.rawValue) now; see its settings: myelin app settings \(name)",
+                ["name": .string(name), "program": .string(program.rawValue)]), as: outputOptions.output)
+    }
+}
+
+struct ApplicationSettings: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "settings", abstract: "Gives out the settings of an application, without its password.",
+        discussion: """
+            Put the password of a key where the settings say PASSWORD.
+
+            EXAMPLES:
+              myelin app settings payments.cdc --file worker.properties
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+    @OptionGroup var settings: ClientSettingsOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var key: ApplicationKey = try await portal.call(
+            PortalCall(.get, "applications", application.name, "settings", query: application.environment.query))
+        key.clientConfig["sasl.password"] = ProgramSettings.passwordPlaceholder
+        try settings.show(key, "left out the password of", as: outputOptions.output, in: context)
+    }
+}

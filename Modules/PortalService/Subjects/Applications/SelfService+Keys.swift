@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+
+// The cluster changes first and the row follows, because the portal never stores a password. If the row cannot be
+// written, the caller gets an error, and a password that was set is known to nobody.
+extension SelfService {
+    /// Gives an application a new key in place of all that it has, which end at once.
+    package func rotateKey(
+        of user: String, in environment: String? = nil, by account: Account
+    ) async throws -> ReadySettings {
+        let application = try await keyHolder(user, in: environment, for: account)
+        return try await issue(application.replacementKey, to: application)
+    }
+
+    /// Gives an application a new key beside the one that it has.
+    package func addKey(
+        to user: String, in environment: String? = nil, by account: Account
+    ) async throws -> ReadySettings {
+        let application = try await keyHolder(user, in: environment, for: account)
+        return try await issue(try application.additionalKey(), to: application)
+    }
+
+    /// Ends one key of an application, and the connections that logged in with it.
+    package func endKey(
+        _ number: String, of user: String, in environment: String? = nil, by account: Account
+    ) async throws {
+        let application = try await keyHolder(user, in: environment, for: account)
+        let key = try application.key(numbered: number)
+        let environment = try self.environment(application.environment)
+        if application.keys == [key] {
+            try await environment.removeKeys(of: application)
+        } else {
+            try await environment.remove(key, of: application)
+        }
+        _ = try await store.change { try $0.note(.ended(key), of: application) }
+    }
+
+    /// Ends all keys of an application: it can do nothing until it gets a new one.
+    package func revokeKey(of user: String, in environment: String? = nil, by account: Account) async throws {
+        let application = try await keyHolder(user, in: environment, for: account)
+        try await self.environment(application.environment).removeKeys(of: application)
+        _ = try await store.change { try $0.note(.allEnded, of: application) }
+    }
+
+    func issue(_ key: NewKey, to application: ClientApplication) async throws -> ReadySettings {
+        let environment = try self.environment(application.environment)
+        var settings = try await environment.readySettings(of: application)
+        let password = Secret.random(count: 32)
+        try await environment.give(key, password: password, to: application)
+        do {
+            settings.application = try await store.change { try $0.note(.issued(key), of: application) }
+        } catch let refusal as TenancyRefusal {
+            // The application was deleted meanwhile, and the deletion may have run before the password was set.
+            try await environment.removeKeys(of: application)
+            throw refusal
+        }
+        settings.clientConfig["sasl.password"] = password
+        return settings
+    }
+
+    private func keyHolder(
+        _ user: String, in environment: String?, for account: Account
+    ) async throws -> ClientApplication {
+        let environment = try self.environment(environment)
+        return try await store.read { try $0.application(user, in: environment.name, for: account, as: .developer) }
+    }
+}

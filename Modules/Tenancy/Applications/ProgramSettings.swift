@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The settings with which a program stays inside the names that its application claims, ready to be saved.
+public struct ProgramSettings: Hashable, Sendable {
+    /// What stands for the password where it is no longer known.
+    public static let passwordPlaceholder = "PASSWORD"
+
+    /// The name that the file usually has.
+    public let fileName: String
+    public let text: String
+    /// What each source connector needs among its own settings; nil unless the program is Connect.
+    public private(set) var connectorConfig: [String: String]?
+
+    /// Returns nil for a plain client.
+    ///
+    /// - Parameters:
+    ///   - clientConfig: How the application logs in, by librdkafka's names.
+    ///   - demanded: The settings that the cluster's policies demand of the program's own topics.
+    public init?(for application: ClientApplication, clientConfig: [String: String], demanded: [String: String]) {
+        let login = ["sasl.password": Self.passwordPlaceholder].merging(clientConfig) { $1 }
+        let topicSettings = demanded.merging(["myelin.owner": application.tenant]) { $1 }
+        switch application.program {
+        case .client: return nil
+        case .kafkaStreams:
+            fileName = "streams.properties"
+            text = Self.streams(application, login, topicSettings)
+        case .connect, .debezium:
+            let connector = Self.connector(application, topicSettings)
+            fileName = "worker.properties"
+            text = Self.worker(application, login, topicSettings, connector)
+            connectorConfig = connector
+        case .quixStreams:
+            fileName = "quix_settings.py"
+            text = Self.quix(application, login)
+        }
+    }
+
+    private static func streams(
+        _ application: ClientApplication, _ login: [String: String], _ topicSettings: [String: String]
+    ) -> String {
+        var topics = topicSettings
+        let factor = topics.removeValue(forKey: "replication.factor") ?? "-1"
+        return """
+            application.id=\(application.user)
+            replication.factor=\(factor)
+            \(properties(topics, under: "topic."))
+
+            \(properties(login.forJava))
+
+            """
+    }
+
+    private static func worker(
+        _ application: ClientApplication, _ login: [String: String], _ topicSettings: [String: String],
+        _ connector: [String: String]
+    ) -> String {
+        let storage = [("config", "configs"), ("offset", "offsets"), ("status", "status")].map { store, suffix in
+            let own = ["topic": "\(application.user)-\(suffix)", "replication.factor": "-1"]
+            return properties(own.merging(topicSettings) { $1 }, under: "\(store).storage.")
+        }
+        // The clients of a worker's tasks inherit its brokers, but not how it logs in.
+        let security = login.forJava.filter { $0.key != "bootstrap.servers" }
+        let logins = ["producer.", "consumer.", "admin."].map { properties(security, under: $0) }
+        return """
+            # Begin the name of each sink connector with \(NameClaim.sinkPrefix(of: application.tenant))
+            # Give each source connector these settings:
+            \(properties(connector, under: "#   "))
+
+            group.id=\(NameClaim.workerGroupPrefix(of: application.tenant))\(application.name)
+            exactly.once.source.support=enabled
+            key.converter=org.apache.kafka.connect.json.JsonConverter
+            value.converter=org.apache.kafka.connect.json.JsonConverter
+
+            \(storage.joined(separator: "\n"))
+            offset.storage.partitions=1
+            status.storage.partitions=1
+
+            \(([properties(login.forJava)] + logins).joined(separator: "\n\n"))
+
+            """
+    }
+
+    private static func connector(
+        _ application: ClientApplication, _ topicSettings: [String: String]
+    ) -> [String: String] {
+        let topics = ["partitions": "-1", "replication.factor": "-1"].merging(topicSettings) { $1 }
+        var config = Dictionary(uniqueKeysWithValues: topics.map { ("topic.creation.default.\($0.key)", $0.value) })
+        if application.program == .debezium { config["topic.prefix"] = application.user }
+        return config
+    }
+
+    private static func quix(_ application: ClientApplication, _ login: [String: String]) -> String {
+        let entries = login.sorted { $0.key < $1.key }.map { "        \"\($0.key)\": \(pythonString($0.value))," }
+        return """
+            # Use it so: Application(**ARGUMENTS)
+            from uuid import uuid4
+
+            from quixstreams.kafka.configuration import ConnectionConfig
+
+            ARGUMENTS = {
+                "broker_address": ConnectionConfig.from_librdkafka_dict({
+            \(entries.joined(separator: "\n"))
+                }),
+                "consumer_group": "\(application.user)",
+                # For at-least-once, remove the next two lines.
+                "processing_guarantee": "exactly-once",
+                "producer_extra_config": {"transactional.id": f"\(application.user)-{uuid4()}"},
+            }
+
+            """
+    }
+
+    private static func properties(_ settings: [String: String], under prefix: String = "") -> String {
+        settings.sorted { $0.key < $1.key }.map { "\(prefix)\($0.key)=\($0.value)" }.joined(separator: "\n")
+    }
+
+    private static func pythonString(_ text: String) -> String {
+        let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "\"": "\\\"", "\n": "\\n", "\r": "\\r"]
+        return "\"\(text.unicodeScalars.map { escapes[$0] ?? String($0) }.joined())\""
+    }
+}
+
+extension [String: String] {
+    /// The settings of a librdkafka client as a properties file of a Java client has them.
+    public var forJava: [String: String] {
+        var java = self
+        if let user = java.removeValue(forKey: "sasl.username"),
+            let password = java.removeValue(forKey: "sasl.password")
+        {
+            java["sasl.jaas.config"] =
+                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"\(user)\" password=\"\(password)\";"
+        }
+        if let authority = java.removeValue(forKey: "ssl.ca.pem") {
+            java["ssl.truststore.type"] = "PEM"
+            // Java reads \n as the end of a line.
+            java["ssl.truststore.certificates"] = authority.split(whereSeparator: \.isNewline).joined(separator: "\\n")
+        }
+        return java
+    }
+}
