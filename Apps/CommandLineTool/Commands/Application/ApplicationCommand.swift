@@ -120,7 +120,8 @@ struct ApplicationCreate: ParsableCommand, PortalCommand {
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
         guard let name = ApplicationName(application.name) else { return }
-        let key: ApplicationKey = try await portal.call(.create(name, in: application.environment.environment, as: program))
+        let key: ApplicationKey = try await portal.call(
+            .create(name, in: application.environment.environment, as: program))
         try settings.show(key, "created application", as: outputOptions.output, in: context)
     }
 }
@@ -138,7 +139,9 @@ struct ApplicationName: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension PortalCall {
-    static func create(_ application: ApplicationName, in environment: String?, as program: Program? = nil) -> PortalCall {
+    static func create(_ application: ApplicationName, in environment: String?, as program: Program? = nil)
+        -> PortalCall
+    {
         PortalCall(
             .post, "tenants", application.tenant, "applications",
             body: NewApplication(name: application.name, environment: environment, program: program))

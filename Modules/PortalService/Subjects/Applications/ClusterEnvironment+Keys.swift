@@ -13,7 +13,7 @@ extension ClusterEnvironment {
         }
         do {
             try await admin.addPassword(password, labeled: key.label, of: application.user, for: .scramSHA512)
-        } catch where !error.isRetryable && error.code != .deadlineExceeded {
+        } catch  where !error.isRetryable && error.code != .deadlineExceeded {
             // The cluster's upgrade is not finalized, or an operator has given the user a second key.
             throw TenancyRefusal.conflict("cluster '\(name)' refuses a second key: \(error)")
         }

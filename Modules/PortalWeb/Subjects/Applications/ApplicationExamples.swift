@@ -25,7 +25,8 @@ extension ApplicationPage {
             application: "reports.daily", team: "reports", program: "Quix Streams",
             settingsHref: .program(of: "reports.daily"), teamHref: .team("reports"), tags: ["production"],
             keys: [Key(number: 1, issued: .example), Key(number: 2, issued: .example)],
-            trouble: "The cluster does not know it yet.", claims: [Claim(things: "Topics", prefix: "changelog__reports.")],
+            trouble: "The cluster does not know it yet.",
+            claims: [Claim(things: "Topics", prefix: "changelog__reports.")],
             grants: [
                 Grant(
                     topic: "payments.orders", topicHref: .topic("payments.orders"), operation: "read",
@@ -36,7 +37,8 @@ extension ApplicationPage {
 
 extension ProgramView {
     static let examples = [nil, "payments.billing"].map {
-        ProgramView(.kafkaStreams, fileName: "streams.properties", text: "application.id=payments.billing", pageTitle: $0)
+        ProgramView(
+            .kafkaStreams, fileName: "streams.properties", text: "application.id=payments.billing", pageTitle: $0)
     }
 }
 
