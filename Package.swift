@@ -384,8 +384,8 @@ let unitTests: [Target] = [
     tests(
         "CLI",
         [
-            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Usage", "SchemaRegistry",
-            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "CommandLineTool",
+            "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
+            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "CommandLineTool",
             "InputFiles", "TestNode", "ToolRecords", "myelin", "Yams",
         ]),
     tests("Simulation", ["Primitives", "SimulatedCluster"]),

@@ -42,6 +42,11 @@ final class ScriptedPortal: Sendable {
          "application": "shop.reports", "operation": "read", "expires": "10000-01-01T04:59:59Z", "tenant": "shop",
          "purpose": "sales", "createdBy": "cy@example.com", "createdAt": "2026-03-01T12:00:00Z", "awaitsMe": false}]}
         """,
+        "tenants/newer": tenant,
+        "tenants/newer/members": """
+        {"items": [{"email": "ann@example.com", "role": "auditor"}, {"email": "bob@example.com", "role": "admin"}]}
+        """,
+        "tenants/newer/applications": #"{"items": []}"#,
         "POST tenants/pay/applications": """
         {"name": "pay.billing", "principal": "User:pay.billing", "clientConfig": {"bootstrap.servers": "b1:9092",
          "security.protocol": "SASL_SSL", "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "pay.billing",

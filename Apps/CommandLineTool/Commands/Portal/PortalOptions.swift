@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import PortalAPI
 
 /// A command that asks a portal.
 protocol PortalCommand: ToolCommand {
@@ -12,7 +13,15 @@ protocol PortalCommand: ToolCommand {
 
 extension PortalCommand {
     func run(in context: CommandEnvironment) async throws {
-        try await run(portalOptions.session(connection, in: context), in: context)
+        let portal = try portalOptions.session(connection, in: context)
+        defer {
+            let words = portal.unknownWords.all.map(\.description).joined(separator: ", ")
+            if !words.isEmpty {
+                context.console.tell(
+                    "entries are left out for which the portal says \(words)", advice: [PortalSession.updateAdvice])
+            }
+        }
+        try await run(portal, in: context)
     }
 }
 

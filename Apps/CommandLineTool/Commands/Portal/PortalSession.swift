@@ -8,6 +8,7 @@ import Transport
 /// Requests to a portal in the name of one account.
 struct PortalSession: Sendable {
     static let builtIn = "http://127.0.0.1:8080"
+    static let updateAdvice = "The portal is newer than this tool: install its version of myelin."
     private static let answerMilliseconds: Int64 = 30_000
     /// Has room for the statements of a thousand tenants in one CSV file.
     private static let answerBytesMax = 256 << 20
@@ -20,6 +21,7 @@ struct PortalSession: Sendable {
     /// PEM file of the authorities to trust; nil: those of the system.
     let ca: String?
     var client: HTTPClient
+    let unknownWords = UnknownWords()
 
     /// - Parameter url: The portal's address, as returned by `address`.
     init(_ url: String, token: String?, ca: String?) throws {
@@ -63,6 +65,15 @@ struct PortalSession: Sendable {
         throw failure
     }
 
+    /// Like `call`, but returns nil if the portal is too old to have the route.
+    func callIfServed<Answer: Decodable>(_ call: PortalCall, as type: Answer.Type = Answer.self) async throws -> Answer?
+    {
+        let answer = try await answer(to: call)
+        if [404, 405].contains(answer.status) { return nil }
+        guard let failure = Failure(answer, from: url, isKnown: token != nil) else { return try decode(answer) }
+        throw failure
+    }
+
     /// Fetches all items of a list, page by page.
     func list<Item: Decodable>(
         _ steps: String..., query: KeyValuePairs<String, String?> = [:], of type: Item.Type = Item.self
@@ -73,7 +84,7 @@ struct PortalSession: Sendable {
             let part: PortalList<Item> = try await call(
                 PortalCall(
                     .get, steps, query: query.map { ($0.key, $0.value) } + [("limit", "500"), ("cursor", cursor)]))
-            items += part.items
+            items += part.items.compactMap(\.value)
             cursor = part.next
         } while cursor != nil
         return items
@@ -81,7 +92,10 @@ struct PortalSession: Sendable {
 
     private func decode<Answer: Decodable>(_ answer: HTTPResponse) throws -> Answer {
         do {
-            return try JSONDecoder().decode(Answer.self, from: Data(answer.body))
+            return try unknownWords.decode(Answer.self, from: Data(answer.body))
+        } catch let word as UnknownWords.Word {
+            throw Failure(
+                "the portal at \(url) says \(word), which this tool does not know", advice: [Self.updateAdvice])
         } catch {
             throw Failure(
                 "the portal at \(url) gave an answer that this tool does not understand: \(reason(error))",
@@ -131,7 +145,7 @@ struct PortalSession: Sendable {
 
 /// A `List` whose items need not be bodies, such as `Verbatim` ones.
 private struct PortalList<Item: Decodable>: Decodable {
-    let items: [Item]
+    let items: [Skippable<Item>]
     let next: String?
 }
 
