@@ -36,6 +36,16 @@ struct NameClaimTests {
         #expect(NameClaim.tenant(ofTopic: "changelog__shop") == nil)
     }
 
+    @Test("a claimed group is its tenant's")
+    func groups() {
+        for tenant in Self.tenants {
+            for claim in NameClaim.all(of: tenant) where claim.resource == .group {
+                #expect(NameClaim.tenant(ofGroup: claim.name + "a_b.c") == tenant)
+            }
+        }
+        #expect(NameClaim.tenant(ofGroup: "connect-shop") == nil)
+    }
+
     @Test("an application has the names of its program only while it is that program")
     func change() throws {
         var world = try TenancyWorld()

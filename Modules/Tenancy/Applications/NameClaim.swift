@@ -34,6 +34,15 @@ public struct NameClaim: Hashable, Sendable {
     /// The name of the tenant whose applications could claim the topic, whether that tenant exists or not.
     public static func tenant(ofTopic name: String) -> String? { TopicNamespace.tenant(of: name) }
 
+    /// The same for a consumer group.
+    public static func tenant(ofGroup name: String) -> String? {
+        // A claim has its tenant's name as one of the words between dots and underscores.
+        let words = name.split { $0 == "." || $0 == "_" }.prefix(2)
+        return words.flatMap { [String($0), String($0.trimmingPrefix("connect-"))] }.first { tenant in
+            all(of: tenant).contains { $0.resource == .group && $0.covers(name) }
+        }
+    }
+
     static func claims(of program: Program, in tenant: String) -> [NameClaim] {
         func topics(_ prefixes: TopicNamespace.Prefix...) -> [NameClaim] {
             prefixes.map { NameClaim(.topic, "\($0.rawValue)\(tenant).") }

@@ -7,7 +7,7 @@ package import Tenancy
 internal import WireProtocol
 
 extension ClientApplication: Provisionable {
-    /// If the application is being deleted, removes its key, all rules for its user, and that user's quotas.
+    /// If the application is being deleted, removes its keys, all rules for its user, and that user's quotas.
     package func apply(to environment: ClusterEnvironment) async throws {
         let admin = environment.admin
         if state == .removing {

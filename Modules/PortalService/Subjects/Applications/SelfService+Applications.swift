@@ -17,6 +17,7 @@ extension SelfService {
         by account: Account
     ) async throws -> ReadySettings {
         let environment = try self.environment(environment)
+        try await claimName(of: tenant, in: environment, by: account)
         // Fail before storing anything if the cluster has no SASL listener.
         _ = try await environment.clientEndpoint()
         let application = try await store.change {
@@ -42,10 +43,8 @@ extension SelfService {
     }
 
     package func deleteApplication(_ user: String, in environment: String? = nil, by account: Account) async throws {
-        let environment = try self.environment(environment)
-        let application = try await store.change {
-            try $0.deleteApplication(user, in: environment.name, by: account)
-        }
+        let environment = try await environmentName(environment)
+        let application = try await store.change { try $0.deleteApplication(user, in: environment, by: account) }
         try await provisioner.settle(application)
     }
 
@@ -53,8 +52,8 @@ extension SelfService {
     package func application(
         _ user: String, in environment: String?, for account: Account
     ) async throws -> ClientApplication {
-        let environment = try self.environment(environment)
-        return try await store.read { try $0.application(user, in: environment.name, for: account, as: .viewer) }
+        let environment = try await environmentName(environment)
+        return try await store.read { try $0.application(user, in: environment, for: account, as: .viewer) }
     }
 
     /// The applications of all tenants that the account belongs to, except those that are being deleted.
