@@ -20,7 +20,7 @@ internal import COpenSSL
 
     /// Reads a key of any type that has no password.
     public init(pem: String) throws(CertificateFault) {
-        unsafe key = try OpenSSLText.read(pem) { unsafe PEM_read_bio_PrivateKey($0, nil, OpenSSLText.noPassword, nil) }
+        unsafe key = OpenSSLText.read(pem) { unsafe PEM_read_bio_PrivateKey($0, nil, OpenSSLText.noPassword, nil) }
         guard unsafe key != nil else {
             throw CertificateFault(description: "it holds no private key, or the key has a password")
         }

@@ -21,7 +21,7 @@ public struct RevocationList {
 
     /// Reads a list without verifying its signature.
     public init(pem: String) throws(CertificateFault) {
-        let list = unsafe try OpenSSLText.read(pem) {
+        let list = unsafe OpenSSLText.read(pem) {
             unsafe PEM_read_bio_X509_CRL($0, nil, OpenSSLText.noPassword, nil)
         }
         guard unsafe list != nil else { throw CertificateFault(description: "it holds no revocation list") }
