@@ -95,8 +95,18 @@ extension BrokerShard {
 
     private func partitions(configuredBy resources: some Sequence<ConfigResource>) -> [Partition] {
         if resources.contains(where: \.affectsEveryTopic) { return Array(partitions.values) }
-        let changed = Set(resources.compactMap(\.topicName))
-        return changed.isEmpty ? [] : partitions.values.filter { changed.contains($0.topic) }
+        return partitions(ofTopics: Set(resources.compactMap(\.topicName)))
+    }
+
+    /// This shard's partitions of the topics, by topic name and index.
+    ///
+    /// - Complexity: O(partitions of those topics).
+    package func partitions(ofTopics names: Set<String>) -> [Partition] {
+        names.sorted().compactMap(image.topic(named:)).flatMap { topic in
+            topic.partitions.indices.compactMap {
+                partitions[PartitionID(topic: topic.id, index: PartitionIndex(Int32($0)))]
+            }
+        }
     }
 
     /// - Parameter hasPast: Whether the assignment may date from before this process started.

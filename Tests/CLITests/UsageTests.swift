@@ -92,7 +92,7 @@ struct UsageTests {
         ["config", "profile", "add"], ["config", "profile", "use"], ["config", "profile", "list"],
         ["config", "profile", "remove"], ["completions"], ["version"], ["acl", "list"], ["acl", "allow"],
         ["acl", "deny"], ["acl", "remove"], ["acl", "check"], ["user", "list"], ["user", "create"],
-        ["user", "password"], ["user", "remove"], ["role", "list"], ["role", "grant"], ["role", "revoke"],
+        ["user", "password"], ["user", "end-password"], ["user", "remove"], ["role", "list"], ["role", "grant"], ["role", "revoke"],
         ["portal", "login"], ["portal", "register"], ["portal", "token"], ["tenant", "list"], ["tenant", "create"],
         ["tenant", "describe"], ["tenant", "alter"], ["tenant", "members"], ["tenant", "quota"], ["tenant", "delete"],
         ["app", "list"],

@@ -22,15 +22,6 @@ extension CreateTopicsRequest: GuardedRequest {
     }
 }
 
-extension DeleteTopicsRequest: GuardedRequest {
-    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
-        if version == 6 {
-            return keep(\.topics, version) { gate.refusal(.delete, topic: $0.name, $0.topicID, orCluster: .delete) }
-        }
-        return keep(\.topicNames, version) { gate.refusal(.delete, .topic, $0, orCluster: .delete) }
-    }
-}
-
 extension DeleteRecordsRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         return keep(\.topics, version) { gate.refusal(.delete, .topic, $0.name) }

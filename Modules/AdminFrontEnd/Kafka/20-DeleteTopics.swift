@@ -2,12 +2,19 @@
 
 internal import ClusterControl
 internal import ControllerNode
-internal import KafkaAdminProtocol
-internal import KafkaFrontEnd
+package import KafkaAdminProtocol
+package import KafkaFrontEnd
 internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 internal import Shard
+
+extension DeleteTopicsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        guard version >= 6 else { return keep(\.topicNames, version) { gate.refusal(ofDeleting: $0) } }
+        return keep(\.topics, version) { gate.refusal(ofDeleting: $0.name, $0.topicID) }
+    }
+}
 
 extension BrokerShard {
     func deleteTopics(_ request: DeleteTopicsRequest, _ context: RequestContext) {

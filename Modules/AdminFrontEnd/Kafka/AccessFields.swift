@@ -105,8 +105,8 @@ extension AccessFilter {
         guard let match = Match(rawValue: fields.patternTypeFilter) else {
             throw InvalidAccessField("there is no pattern type \(fields.patternTypeFilter)")
         }
-        var principal: Principal?
-        if let text = fields.principalFilter { principal = try Principal(accessField: text) }
+        // As in Kafka, text that is no principal matches no rule. No rule has an empty name.
+        let principal = fields.principalFilter.map { Principal(parsing: $0) ?? .user("") }
         self.init(
             kind: try choice(fields.resourceTypeFilter, "resource type"), name: fields.resourceNameFilter, match: match,
             principal: principal, host: fields.hostFilter, operation: try choice(fields.operation, "operation"),

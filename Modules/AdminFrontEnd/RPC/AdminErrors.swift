@@ -21,12 +21,13 @@ extension RPCError {
         self.init(RPCErrorCode(code), message, remedy: remedy, reason: code.name)
     }
 
-    /// The error for an unknown topic. It suggests a similar name, but only if there are no access rules.
+    /// The error for an unknown topic. It suggests a similar name, but only if there are no access rules and few
+    /// enough topics to compare.
     static func unknownTopic(_ name: String, in image: MetadataImage) -> RPCError {
         if let problem = TopicName.problem(of: name) {
             return RPCError(kafka: .invalidTopicException, problem.description)
         }
-        let known = image.security.entryCount == 0 ? image.topicsByName().map(\.name) : []
+        let known = image.security.entryCount == 0 && image.topicCount <= 1_000 ? image.topicsByName().map(\.name) : []
         let nearest = Spelling.nearest(to: name, among: known)
         return RPCError(
             kafka: .unknownTopicOrPartition, "there is no topic '\(name)'",

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
-internal import ClusterSecurity
 internal import Groups
 internal import Metadata
 internal import Primitives
@@ -35,6 +34,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case settingsWithoutEffect = "settings-without-effect"
     case unknownVariables = "unknown-variables"
     case accessControl = "access-control"
+    case registryLogin = "registry-login"
+    case caseTwins = "case-twins"
     case quorum
     case fencedBrokers = "fenced-brokers"
     case unreachableBrokers = "unreachable-brokers"
@@ -50,11 +51,12 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     var isOfCluster: Bool {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
-            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance:
+            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins:
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
-            .strayFolders, .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl:
+            .strayFolders, .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
+            .registryLogin:
             false
         }
     }
@@ -78,8 +80,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             true
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
-            .unevenReplication, .losses,
-            .clockSkew, .leaderBalance:
+            .unevenReplication, .losses, .clockSkew, .leaderBalance, .registryLogin, .caseTwins:
             false
         }
     }
@@ -130,6 +131,8 @@ struct Doctor {
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()
+        case .registryLogin: registryLogin()
+        case .caseTwins: caseTwins()
         case .unknownVariables: unknownVariables()
         case .quorum: quorum()
         case .fencedBrokers: fencedBrokers()
@@ -248,20 +251,6 @@ extension Doctor {
 // MARK: Settings
 
 extension Doctor {
-    private func accessControl() -> [Admin.Finding] {
-        let settings = facts.view.configs.settings
-        guard let policy = settings.accessPolicy, settings[.rpcEncryption] != .required else { return [] }
-        // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
-        if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
-        return [
-            finding(
-                .accessControl, .warning, broker,
-                "Access rules are set, but any client that reaches the RPC port can bypass them: callers need not prove that they"
-                    + " are nodes.", "Set myelin.rpc.tls to required on every node, a step at a time.",
-                command: "myelin config explain myelin.rpc.tls")
-        ]
-    }
-
     private func settingsWithoutEffect() -> [Admin.Finding] { ignoredSettings() + settingsOfControllers() }
 
     private func ignoredSettings() -> [Admin.Finding] {

@@ -159,6 +159,8 @@ extension DoctorCheck {
         case .settingsWithoutEffect: "Every configured setting has an effect."
         case .unknownVariables: "Every variable names a setting."
         case .accessControl: "Access rules, where there are any, apply to every client."
+        case .registryLogin: "The schema registry needs a login."
+        case .caseTwins: "No two names differ only in letter case."
         case .quorum: "The controllers have a leader and keep up."
         case .fencedBrokers: "No broker is fenced."
         case .unreachableBrokers: "Every broker answers."

@@ -131,7 +131,7 @@ extension AdminService {
 
 extension BrokerShard {
     fileprivate func partitionStates(of topics: Set<String>?) -> [PartitionState] {
-        partitions.values.filter { topics?.contains($0.topic) ?? true }.map { PartitionState($0) }
+        (topics.map(partitions(ofTopics:)) ?? Array(partitions.values)).map { PartitionState($0) }
     }
 }
 

@@ -42,6 +42,10 @@ extension AdminService {
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
             $0.underReplicatedPartitionCount = Int32(
                 zip(topic.partitions, states).count { partition, state in partition.isUnderReplicated || state == nil })
+            $0.offlinePartitionCount = Int32(topic.partitions.count(where: \.isOffline))
+            // A log keeps no count of its markers. There are none before the cluster's first transaction.
+            $0.isRecordCountUpperBound =
+                $0.cleanupPolicy.contains("compact") || view.image.topic(named: InternalTopic.transactionState.name) != nil
         }
     }
 

@@ -101,7 +101,7 @@ extension BrokerShard {
             // A client would wait in vain for a topic whose name the policies forbid.
             let isForbidden = afterCreation && topic.name.map(image.policiesForbid) ?? false
             let code = isForbidden ? .invalidTopicException : unknownCode(topic.name)
-            unknown.errorCode = (isRefused ? .topicAuthorizationFailed : code).rawValue
+            unknown.errorCode = (isRefused && topic.name != nil ? .topicAuthorizationFailed : code).rawValue
             if context.version < 12, topic.name == nil { unknown.name = "" }
             return unknown
         }

@@ -58,7 +58,8 @@ extension BrokerShard {
             request.groups[place].topics = topics?.keeping(isRefused.map(!))
             refused.groups[place].topics = topics?.keeping(isRefused)
         }
-        return refused.refusal(.topicAuthorizationFailed, version: context.version)
+        // Version 10 names topics by id.
+        return refused.refusal(context.version >= 10 ? .unknownTopicID : .topicAuthorizationFailed, version: context.version)
     }
 
     /// Version 8 asks for several groups at once (KIP-709).

@@ -70,16 +70,27 @@ package final class RequestGate {
         refusal(operation, .cluster, ResourcePattern.clusterName, orCluster: other)
     }
 
-    /// Authorizes an operation on a topic given by name or id. An unknown id passes, and the handler reports it.
+    /// Authorizes an operation on a topic given by name or id. The id of a topic that is hidden from the client gets
+    /// the same refusal as an unknown id.
     package func refusal(
         _ operation: AccessOperation, topic name: String?, _ id: TopicID, orCluster other: AccessOperation? = nil
     ) -> ErrorCode? {
-        var name = name ?? ""
-        if name.isEmpty {
-            guard let topic = shard.image.topic(id) else { return nil }
-            name = topic.name
-        }
-        return refusal(operation, .topic, name, orCluster: other)
+        if let name, !name.isEmpty { return refusal(operation, .topic, name, orCluster: other) }
+        guard id != .zero else { return nil }
+        // An unknown id must not pass: the controller may know the topic already, and would act unchecked.
+        guard let topic = shard.image.topic(id) else { return .unknownTopicID }
+        guard let code = refusal(operation, .topic, topic.name, orCluster: other) else { return nil }
+        // A client that has just lost its access knows of the topic, and should learn why it fails.
+        let isKnown = allows(.describe, .topic, topic.name) || request.connection.decisions.hasAllowed(topic: topic.name)
+        return isKnown ? code : .unknownTopicID
+    }
+
+    /// Authorizes the deletion of a topic. As in Kafka, a client that may describe a missing topic learns that it is
+    /// missing.
+    package func refusal(ofDeleting name: String?, _ id: TopicID = .zero) -> ErrorCode? {
+        guard let code = refusal(.delete, topic: name, id, orCluster: .delete) else { return nil }
+        guard let name, shard.image.topic(named: name) == nil, allows(.describe, .topic, name) else { return code }
+        return .unknownTopicOrPartition
     }
 
     /// Authorizes access to settings. Those of brokers and client metrics belong to the cluster.
@@ -99,7 +110,7 @@ package final class RequestGate {
 
     private func allows(_ operation: AccessOperation, _ kind: ResourceKind, _ name: String) -> Bool {
         let connection = request.connection
-        let question = AccessDecisions.Question(operation: operation, kind: kind, name: name)
+        let question = AccessDecisions.Question(operation: operation, kind: kind, name: .init(name))
         return connection.decisions.answer(to: question, at: shard.kafka.securityGeneration) {
             shard.authorizer?.grants(connection.client, operation, kind, name) ?? true
         }
@@ -131,27 +142,5 @@ extension ResourceKind {
         case .cluster, .user: .clusterAuthorizationFailed
         case .delegationToken: .delegationTokenAuthorizationFailed
         }
-    }
-}
-
-/// A connection's cache of authorization results. It is cleared when the access rules change.
-struct AccessDecisions {
-    struct Question: Hashable {
-        let operation: AccessOperation
-        let kind: ResourceKind
-        let name: String
-    }
-
-    private static let countMax = 1_000
-    private var generation: UInt64 = 0
-    private var answers: [Question: Bool] = [:]
-
-    mutating func answer(to question: Question, at generation: UInt64, by decide: () -> Bool) -> Bool {
-        if generation != self.generation { (self.generation, answers) = (generation, [:]) }
-        if let known = answers[question] { return known }
-        if answers.count >= Self.countMax { answers = [:] }
-        let answer = decide()
-        answers[question] = answer
-        return answer
     }
 }

@@ -125,6 +125,9 @@ public protocol Disk: AnyObject {
     func read(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes
     /// Like `read`, but returns nil instead of waiting for the device. May return fewer bytes than requested.
     func readIfCached(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
+    /// Like `readIfCached`, for bytes that the caller wrote a moment ago. They are taken to be cached on a file system
+    /// that cannot tell, such as overlayfs.
+    func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes?
     /// Blocks until all written data is on stable storage. For control files; the data path uses `submitSynchronize`.
     func synchronize(_ file: FileID) throws(DiskFault)
 
@@ -168,4 +171,10 @@ extension Disk {
 enum DiskBlock {
     /// The alignment of position, size and memory that direct writes need on all common devices.
     static let byteCount = 4096
+}
+
+extension Disk {
+    public func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
+        try readIfCached(file, at: position, count: count)
+    }
 }

@@ -149,11 +149,21 @@ public final class FileDisk: Disk {
     }
 
     public func readIfCached(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
-        let file = opened(file)
+        try readWithoutWaiting(opened(file), at: position, count: count, isLikelyCached: false)
+    }
+
+    public func readJustWritten(_ file: FileID, at position: Int64, count: Int) throws(DiskFault) -> SharedBytes? {
+        try readWithoutWaiting(opened(file), at: position, count: count, isLikelyCached: true)
+    }
+
+    private func readWithoutWaiting(
+        _ file: OpenFile, at position: Int64, count: Int, isLikelyCached: Bool
+    ) throws(DiskFault) -> SharedBytes? {
         let buffer = ReadBuffer(count: count)
         let result = unsafe myelin_read_nowait(file.descriptor, buffer.base, count, position)
         switch Int32(clamping: -result) {
         case ...0: return buffer.shared(count: Int(result))
+        case EOPNOTSUPP where isLikelyCached: return try SystemCalls.read(file, at: position, into: buffer)
         // The data is not cached, or the file system cannot tell. The caller then submits a read.
         case EAGAIN, EOPNOTSUPP, EINTR: return nil
         case let number: throw DiskFault(.read, target: file.path, errno: number)

@@ -35,7 +35,7 @@ extension PartitionLog {
         let active = segments.count - 1
         guard let key = journalKey, let range = unjournaledRange, let file = segments[active].file,
             segments[active].nameIsDurable,
-            let bytes = try? disk.readIfCached(file, at: range.lowerBound, count: range.count),
+            let bytes = try? disk.readJustWritten(file, at: range.lowerBound, count: range.count),
             bytes.count == range.count
         else { return nil }
         journalStart = journalPosition ?? position

@@ -4,6 +4,7 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Primitives
 import Text
 
 struct AccessList: ParsableCommand, NodeCommand {
@@ -56,6 +57,9 @@ struct AccessListReport: Report {
         guard !entries.isEmpty else {
             return ["no rule; add one: myelin acl allow --user NAME --produce --topic TOPIC"]
         }
+        let boundCount = Int64(rules.count { $0.topicID != nil })
+        let note = "\(Units.count(boundCount, "rule")) will be removed with the topic; --output json shows which"
         return AccessRuleGroup.table(of: AccessRuleGroup.groups(of: entries)).lines(on: terminal)
+            + (boundCount > 0 ? [note] : [])
     }
 }

@@ -2,6 +2,7 @@
 
 import AdminProtocol
 import ClusterSecurity
+import Primitives
 import Text
 import WireProtocol
 
@@ -24,12 +25,12 @@ extension Admin.AccessRule {
     }
 
     var document: JSONValue {
-        [
-            "principal": .string(principal), "permission": .string(permission), "operation": .string(operation),
-            "resourceType": .string(resourceType), "resourceName": .string(resourceName),
-            "patternType": .string(patternType),
-            "host": .string(host),
+        let members = [
+            ("principal", principal), ("permission", permission), ("operation", operation),
+            ("resourceType", resourceType), ("resourceName", resourceName), ("patternType", patternType), ("host", host),
         ]
+        let binding = topicID.map { [("topicId", $0.description)] } ?? []
+        return .object((members + binding).map { .init($0, .string($1)) })
     }
 }
 

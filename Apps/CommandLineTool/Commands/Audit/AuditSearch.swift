@@ -15,11 +15,15 @@ struct AuditSearch: ParsableCommand, NodeCommand {
               myelin audit search --resource topic:orders --action delete     Who deleted it?
               myelin audit search --resource orders --outcome denied          Who tried to get at it?
               myelin audit search --user ann --since 7d
+              myelin audit search --portal --user ann@example.com             What did she do in the portal?
               myelin audit search --action login --outcome failed --since 2026-03-01 --output json
             """)
 
     @Option(help: ArgumentHelp("Who did it, or whom it was about.", valueName: "name"))
     var user: String?
+
+    @Flag(help: "Only what people did in the portal.")
+    var portal = false
 
     @Option(help: ArgumentHelp("What it was about: orders, topic:orders, group:*.", valueName: "name"))
     var resource: String?
@@ -77,6 +81,7 @@ struct AuditSearch: ParsableCommand, NodeCommand {
 /// What a search looks for.
 struct AuditFilter {
     private let user: NamePattern?
+    private let isOfPortal: Bool
     private let resource: NamePattern?
     private let action: String?
     private let outcome: String?
@@ -87,6 +92,7 @@ struct AuditFilter {
         // Names are stored escaped.
         user = search.user.map { NamePattern(AuditText.escaped($0)) }
         resource = search.resource.map { NamePattern(AuditText.escaped($0)) }
+        isOfPortal = search.portal
         action = search.action?.lowercased()
         outcome = search.outcome?.rawValue
         since = search.since.flatMap { StartText.time($0, now: now) }
@@ -94,6 +100,7 @@ struct AuditFilter {
     }
 
     func picks(_ entry: AuditEntry) -> Bool {
+        if isOfPortal, entry.actor.invokedBy == nil { return false }
         if let outcome, entry.outcome != outcome { return false }
         if let since, entry.endTime ?? entry.time < since.rawValue { return false }
         if let until, entry.time >= until.rawValue { return false }
@@ -101,8 +108,8 @@ struct AuditFilter {
         if let resource, !entry.resources.contains(where: { resource.matches($0) }) { return false }
         guard let user else { return true }
         let actor = entry.actor.user
-        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)")
-            || entry.resources.contains { $0.type == "user" && user.matches($0.name) }
+        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)") || actor.uid.map(user.matches) == true
+            || entry.resources.contains { ["user", "account"].contains($0.type) && user.matches($0.name) }
     }
 }
 

@@ -6,6 +6,7 @@ import ArgumentParser
 import ClusterSecurity
 import Primitives
 import Text
+import Transport
 
 struct UserCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -18,7 +19,7 @@ struct UserCommand: ParsableCommand {
               myelin user create orders --generate
               myelin user list
             """,
-        subcommands: [UserList.self, UserCreate.self, UserPassword.self, UserRemove.self])
+        subcommands: [UserList.self, UserCreate.self, UserPassword.self, UserEndPassword.self, UserRemove.self])
 }
 
 struct UserList: ParsableCommand, NodeCommand {
@@ -47,7 +48,7 @@ struct UserListReport: Report {
                 users.map { user in
                     [
                         "name": .string(user.name), "mechanisms": .strings(user.credentials.map(\.mechanism)),
-                        "roles": .strings(user.roles),
+                        "roles": .strings(user.roles), "passwordCount": .integer(user.passwordLabels.count),
                     ]
                 })
         ]
@@ -59,7 +60,7 @@ struct UserListReport: Report {
         for user in users {
             let mechanisms = user.credentials.map(\.mechanism).joined(separator: ", ")
             table.add([
-                Cell(user.name), Cell(mechanisms.isEmpty ? "no password" : mechanisms),
+                Cell(user.name), Cell(mechanisms.isEmpty ? "no password" : mechanisms + (user.passwordLabels.count > 1 ? " (two passwords)" : "")),
                 Cell(user.roles.joined(separator: ", ")),
             ])
         }
@@ -96,7 +97,7 @@ struct UserRemove: ParsableCommand, NodeCommand {
                 ["This ends every login of \(names.joined(separator: ", "))."], "Remove?", unless: confirmation.yes)
         }
         for user in users {
-            for mechanism in user.mechanisms {
+            for mechanism in node.ownLast(user.mechanisms) {
                 try await node.client.removePassword(
                     of: user.name, for: mechanism, validateOnly: confirmation.validateOnly)
             }
@@ -121,14 +122,24 @@ struct UserRemove: ParsableCommand, NodeCommand {
 
 extension Admin.UserInfo {
     var mechanisms: [SaslMechanism] { credentials.compactMap { SaslMechanism(rawValue: $0.mechanism) } }
+
+    /// The label of each password, oldest first.
+    var passwordLabels: [String] { credentials.map(\.labels).max { $0.count < $1.count } ?? [] }
 }
 
 extension NodeSession {
+    /// Puts the mechanism of this session's own login last, because changing its password ends the login.
+    func ownLast(_ mechanisms: [SaslMechanism]) -> [SaslMechanism] {
+        // PLAIN is checked against the first mechanism that the user has.
+        let own = address.credentials.login.flatMap { $0.mechanism == .plain ? mechanisms.first : $0.mechanism }
+        return mechanisms.filter { $0 != own } + mechanisms.filter { $0 == own }
+    }
+
     /// The users of these names, in their order.
     func users(named names: [String]) async throws -> [Admin.UserInfo] {
         let users = try await client.users()
         return try names.map { name in
-            if let user = users.first(where: { $0.name == name }) { return user }
+            if let user = users.first(where: { Principal.user($0.name) == .user(name) }) { return user }
             let nearest = Spelling.nearest(to: name, among: users.map(\.name))
             throw Failure(
                 "there is no user '\(name)'",

@@ -4,6 +4,8 @@ import AdminClient
 import AdminProtocol
 import ArgumentParser
 import ClusterSecurity
+import Foundation
+import Primitives
 import Text
 import WireProtocol
 
@@ -62,7 +64,7 @@ struct UserCreate: ParsableCommand, NodeCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        let known = try await node.client.users().first { $0.name == name }
+        let known = try await node.client.user(named: name)
         guard known?.credentials.isEmpty ?? true else {
             throw Failure(
                 "there is a user '\(name)' already",
@@ -83,8 +85,11 @@ struct UserPassword: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "password", abstract: "Gives a user another password; logins with the old one end.",
         discussion: """
+            With --keep-old both passwords work until user end-password, so that clients can change over one by one.
+
             EXAMPLES:
               myelin user password orders
+              myelin user password orders --generate --keep-old
               myelin user password orders --generate
               myelin user password orders --password-file ./new-password
             """)
@@ -93,16 +98,30 @@ struct UserPassword: ParsableCommand, NodeCommand {
     var name: String
 
     @OptionGroup var passwordOptions: NewPasswordOptions
+
+    @Flag(help: "Keep the present password as well.")
+    var keepOld = false
+
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        _ = try await node.users(named: [name])
+        let user = try await node.users(named: [name])[0]
         let (password, isNews) = try passwordOptions.read(for: name, in: context)
-        try await node.setPassword(password, of: name, for: SaslMechanism.scram, false)
+        let adds = keepOld && !user.mechanisms.isEmpty
+        if adds {
+            let label = TimeText.format(Date.timestamp)
+            for mechanism in user.mechanisms {
+                try await node.client.addPassword(password, labeled: label, of: name, for: mechanism)
+            }
+        } else {
+            try await node.setPassword(password, of: name, for: SaslMechanism.scram, false)
+        }
+        let advice = "The old one works until: myelin user end-password \(name.quoted)"
         try context.show(
             PasswordReport(
-                name: name, verb: "changed", password: isNews ? password : nil, validateOnly: false, advice: nil),
+                name: name, verb: "changed", password: isNews ? password : nil, validateOnly: false,
+ advice: adds ? advice : nil),
             as: outputOptions.output)
     }
 }
@@ -112,7 +131,7 @@ extension NodeSession {
     fileprivate func setPassword(
         _ password: String, of user: String, for mechanisms: [SaslMechanism], _ validateOnly: Bool
     ) async throws {
-        for mechanism in mechanisms {
+        for mechanism in ownLast(mechanisms) {
             try await client.setPassword(password, of: user, for: mechanism, validateOnly: validateOnly)
         }
     }

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Metadata
+internal import Settings
+
+/// Checks of what is open. A default that Kafka's users expect gives only an info, which leaves the exit status 0.
+extension Doctor {
+    func accessControl() -> [Admin.Finding] {
+        let settings = facts.view.configs.settings
+        guard let policy = settings.accessPolicy, settings[.rpcEncryption] != .required else { return [] }
+        // A new standalone node lets anonymous clients do everything, and has no rule yet that could be bypassed.
+        if policy.superUsers.contains(.anonymous), facts.view.image.security.entryCount == 0 { return [] }
+        return [
+            finding(
+                .accessControl, .warning, broker,
+                "Access rules are set, but any client that reaches the RPC port can bypass them: callers need not prove that they"
+                    + " are nodes.", "Set myelin.rpc.tls to required on every node, a step at a time.",
+                command: "myelin config explain myelin.rpc.tls")
+        ]
+    }
+
+    func registryLogin() -> [Admin.Finding] {
+        let settings = facts.view.configs.settings
+        let wanted = settings[.registryListener]?.uppercased()
+        guard settings[.registryServesHTTP],
+            let listener = settings[.listeners].addresses.first(where: { $0.name == wanted ?? $0.name })
+        else { return [] }
+        let security = settings[.listenerProtocols][listener.name] ?? .plaintext
+        guard !security.demandsLogin, !(security.isEncrypted && settings[.tlsClientCertificates] == "required") else {
+            return []
+        }
+        let isOpen = settings.accessPolicy?.superUsers.contains(.anonymous) ?? true
+        let reach = isOpen ? "can read, change and delete every schema" : "has the rights of \(Principal.anonymous)"
+        return [
+            finding(
+                .registryLogin, .info, broker, "The schema registry needs no login: anyone who reaches its port \(reach).",
+                "Name a SASL listener in myelin.registry.listener, or set myelin.registry.http.enable to false.",
+                command: "myelin config explain myelin.registry.listener")
+        ]
+    }
+
+    /// Access rules tell `Orders` from `orders`, and people easily do not.
+    func caseTwins() -> [Admin.Finding] {
+        let image = facts.view.image
+        let twins =
+            caseTwins(among: image.topicsByName().map(\.name), "topics") + caseTwins(among: image.security.users(), "users")
+        guard facts.view.configs.settings[.allowsCaseTwins], image.security.entryCount > 0 else { return twins }
+        let setting = BrokerKey.allowsCaseTwins.name
+        return twins + [
+            finding(
+                .caseTwins, .info, "cluster",
+                "A new topic's name may differ from that of another only in letter case, as in Kafka.",
+                "Forbid it unless a program needs such names.",
+                command: "myelin config alter --broker all --set \(setting)=false")
+        ]
+    }
+
+    /// Swift's comparison also groups the names that differ only in their Unicode form.
+    private func caseTwins(among names: [String], _ noun: String) -> [Admin.Finding] {
+        Dictionary(grouping: names) { $0.lowercased() }.values.filter { $0.count > 1 }.sorted { $0[0] < $1[0] }.map {
+            finding(
+                .caseTwins, .info, "\(noun) \($0.joined(separator: ", "))",
+                "These \(noun) differ only in letter case or Unicode form, and each has its own access rules.",
+                "Remove the one that was made by mistake.")
+        }
+    }
+}
