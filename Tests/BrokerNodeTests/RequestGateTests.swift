@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterSecurity
+import KafkaAdminProtocol
+import KafkaFrontEnd
 import KafkaProtocol
 import Metadata
 import Primitives
@@ -38,9 +40,13 @@ struct SampleNeed {
             permission, operation, on: kind == .cluster ? .cluster : ResourcePattern(kind, name, match), to: principal)
     }
 
-    var refusalCode: ErrorCode {
+    /// From these versions on, the samples name topics by id alone.
+    private static let idVersions: [APIKey: Int16] = [.produce: 13, .fetch: 13, .offsetCommit: 10, .offsetFetch: 10]
+
+    func refusalCode(of api: APIKey, _ version: Int16, mayDescribe: Bool) -> ErrorCode {
         switch kind {
-        case .topic: .topicAuthorizationFailed
+        case .topic:
+            !mayDescribe && version >= Self.idVersions[api] ?? .max ? .unknownTopicID : .topicAuthorizationFailed
         case .group: .groupAuthorizationFailed
         case .transactionalID: .transactionalIDAuthorizationFailed
         default: .clusterAuthorizationFailed
@@ -92,9 +98,12 @@ struct RequestGateTests {
             }
             // Old answers of this API have no place for an error: they are empty.
             if Request.apiKey == .describeLogDirs, version < 3 { continue }
-            let isRefused = Self.refusals.contains(code)
+            // With the right to read or write, which a deny rule for those does not take away, comes that to describe.
+            let mayDescribe = rules == .denied && first.operation != .describe
+            let refusal = first.refusalCode(of: Request.apiKey, version, mayDescribe: mayDescribe).rawValue
+            let isRefused = Self.refusals.contains(code) || code == refusal
             #expect(isRefused != rules.isEnough, "\(Request.apiKey) \(version): error \(code)")
-            #expect(rules.isEnough || code == first.refusalCode.rawValue, "\(Request.apiKey) \(version): error \(code)")
+            #expect(rules.isEnough || code == refusal, "\(Request.apiKey) \(version): error \(code)")
         }
     }
 
@@ -117,11 +126,69 @@ struct RequestGateTests {
         }
         for (place, need) in needs.enumerated() {
             let others = needs.enumerated().filter { $0.offset != place }.map { $0.element.rule(on: "orders") }
-            #expect(try code(with: others) == need.refusalCode.rawValue, "\(Request.apiKey) without \(need)")
+            let refusal = need.refusalCode(of: Request.apiKey, version, mayDescribe: false)
+            #expect(try code(with: others) == refusal.rawValue, "\(Request.apiKey) without \(need)")
             guard let operation = need.clusterOperation else { continue }
             let onCluster = AccessControlEntry(.allow, operation, on: .cluster, to: Self.alice.principal)
             #expect(!Self.refusals.contains(try code(with: others + [onCluster])), "\(Request.apiKey) by the cluster")
         }
+    }
+
+    @Test("by id, a hidden topic and a missing one get the same response")
+    func hiddenAndMissing() throws {
+        let cluster = try HandDrivenCluster.guarded()
+        let topic = cluster.create("orders")
+        let others = [SampleNeed(.read, .group, in: 0...0), SampleNeed(.write, .transactionalID, in: 0...0)]
+        var metadata = sample(MetadataRequest.self, topic, 13)
+        metadata.topics?[0].name = nil
+        var deletion = sample(DeleteTopicsRequest.self, topic, 6)
+        deletion.topics[0].name = nil
+        let requests: [any ProtocolRequest] = [
+            metadata, deletion, sample(ProduceRequest.self, topic, 13), sample(FetchRequest.self, topic, 18),
+            sample(OffsetCommitRequest.self, topic, 10), sample(OffsetFetchRequest.self, topic, 10),
+        ]
+        func response<Request: ProtocolRequest>(to request: Request) throws -> String {
+            let response = try cluster.ask(request, version: Request.validVersions.upperBound, by: Self.alice)
+            #expect(response.firstErrorCode == ErrorCode.unknownTopicID.rawValue, "\(Request.apiKey)")
+            return "\(response)"
+        }
+        try cluster.with(others.map { $0.rule(on: "orders") }) {
+            let hidden = try requests.map { try response(to: $0) }
+            cluster.publish([.topicRemoved(topic)])
+            #expect(try requests.map { try response(to: $0) } == hidden)
+        }
+    }
+
+    @Test("a client that may only describe a missing topic is told that there is none to delete")
+    func deletingMissing() throws {
+        let cluster = try HandDrivenCluster.guarded()
+        let request = sample(DeleteTopicsRequest.self, .zero, 5)
+        func code() throws -> ErrorCode? {
+            ErrorCode(rawValue: try cluster.ask(request, version: 5, by: Self.alice).firstErrorCode)
+        }
+        let describing = [SampleNeed(.describe, .topic, in: 5...5).rule(on: "orders")]
+        #expect(try code() == .topicAuthorizationFailed)
+        #expect(try cluster.with(describing, code) == .unknownTopicOrPartition)
+        cluster.create("orders")
+        #expect(try cluster.with(describing, code) == .topicAuthorizationFailed)
+    }
+
+    @Test("a connection that loses its access is refused, and is not told that the topic is gone")
+    func revokedByID() throws {
+        let cluster = try HandDrivenCluster.guarded()
+        let request = sample(FetchRequest.self, cluster.create("orders"), 13)
+        let (client, connection) = (HandDrivenClient(), KafkaConnection(shard: cluster.brokers[0].shard))
+        connection.opened(on: client, by: Self.alice)
+        func code() throws -> Int16 {
+            let start = client.output.count
+            connection.received(cluster.frame(of: request, version: 13))
+            cluster.run(milliseconds: 5)
+            // The size, the correlation id and no tagged fields come first.
+            var reader = ByteReader(SharedBytes(Array(client.output.dropFirst(start + 9))))
+            return try FetchResponse(decoding: &reader, version: 13).firstErrorCode
+        }
+        #expect(try cluster.with([SampleNeed(.read, .topic, in: 13...13).rule(on: "orders")], code) == 0)
+        #expect(try code() == ErrorCode.topicAuthorizationFailed.rawValue)
     }
 
     private func needs<Request: SampleRequest>(of _: Request.Type, _ version: Int16) -> [SampleNeed] {

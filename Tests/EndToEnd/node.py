@@ -124,9 +124,9 @@ class Node:
         if self.owns_data:
             shutil.rmtree(self.data, ignore_errors=True)
 
-    def resident_kibibytes(self):
+    def resident_kibibytes(self, at_peak=False):
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():
-            if line.startswith("VmRSS:"):
+            if line.startswith("VmHWM:" if at_peak else "VmRSS:"):
                 return int(line.split()[1])
         raise AssertionError("no VmRSS")
 

@@ -88,6 +88,12 @@ def test_a_rule_that_means_nothing_is_refused_and_the_others_of_the_request_are_
     assert listed(admin) == {good}
 
 
+def test_a_filter_for_something_that_is_no_principal_matches_nothing(admin):
+    assert create(admin, binding("pay"), binding("pay", user="User:*")) == [0, 0]
+    assert listed(admin, principal="*") == remove(admin, anything(principal="*")) == set()
+    assert len(listed(admin)) == 2
+
+
 def test_one_request_adds_ten_thousand_rules_and_no_more(admin):
     rules = [binding(f"topic-{number}", user=f"User:app-{number % 100}") for number in range(10_001)]
     assert sorted(set(create(admin, *rules))) == [0, POLICY_VIOLATION]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What no client should send. After each of it the node lives, has not grown, and serves the next client."""
 
+import functools
 import gzip
 import random
 import struct
@@ -345,6 +346,7 @@ def test_records_that_are_nearly_alike_are_taken_however_far_they_shrink(sturdy,
     assert [message.value() for message in consume(sturdy, topic, 20, offset=1)] == [sheet] * 20
 
 
+@functools.cache
 def bomb(codec):
     import lz4.frame
     import zstandard
@@ -355,6 +357,17 @@ def bomb(codec):
         case 2: return snappy_encode(zeros, xerial_compatible=False)
         case 3: return lz4.frame.compress(zeros)
         case 4: return zstandard.ZstdCompressor().compress(zeros)
+
+
+def test_bombs_stay_within_the_bound_at_their_peak(own_node, topic):
+    node = own_node()
+    create(node, topic)
+    assert produce(node, topic, ["before"]) == [0]
+    before = node.resident_kibibytes(at_peak=True)
+    with wire.Connection(node.kafka_port) as connection:
+        for codec in (1, 3, 4):
+            assert wire.produce(connection, topic, wire.batch(bomb(codec), count=1, codec=codec))[0] == MESSAGE_TOO_LARGE
+    assert node.resident_kibibytes(at_peak=True) - before < GROWTH_KIBIBYTES_MAX
 
 
 @pytest.mark.parametrize("codec", [1, 2, 3, 4])

@@ -7,6 +7,7 @@ import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+import requests
 import wire
 from confluent_kafka import Producer
 from confluent_kafka.admin import (
@@ -133,6 +134,49 @@ def test_who_loses_the_password_is_cut_off(guarded, mechanism):
         guarded.remove_user(user)
         assert connection.receive() is None
     assert not client.asks()
+
+
+def is_served(connection):
+    connection.send(connection.request(wire.METADATA, 1, wire.array([])))
+    return connection.receive() is not None
+
+
+def registry_status(guarded, user, secret):
+    return requests.get(f"{guarded.node.registry}/subjects", auth=(user, secret), timeout=20).status_code
+
+
+@pytest.mark.parametrize("mechanism", MECHANISMS[:3])
+def test_each_of_two_passwords_ends_with_its_own_connections(guarded, mechanism):
+    user, old = guarded.add_user()
+    new = f"{old}-new"
+    with wire.Connection(guarded.port) as first, wire.Connection(guarded.port) as second:
+        converse(first, mechanism, user, old)
+        guarded.node.myelin("user", "password", user, "--keep-old", "--password-file", "-", input=new)
+        converse(second, mechanism, user, new)
+        assert is_served(first) and is_served(second)
+        assert [registry_status(guarded, user, secret) for secret in (old, new)] == [200, 200]
+
+        guarded.node.myelin("user", "end-password", user)
+        assert first.receive() is None
+        assert is_served(second)
+        assert [registry_status(guarded, user, secret) for secret in (old, new)] == [401, 200]
+
+        guarded.node.myelin("user", "password", user, "--generate")
+        assert second.receive() is None
+        assert registry_status(guarded, user, new) == 401
+
+
+def test_users_can_change_their_own_passwords(guarded):
+    user, secret = guarded.add_user()
+    # The salt is as short as in the tests of confluent-kafka.
+    change = UserScramCredentialUpsertion(user, ScramCredentialInfo(SCRAM["SCRAM-SHA-512"], 4096), b"second", b"salt")
+    own = Librdkafka(guarded.bootstrap, "SCRAM-SHA-512", user, secret).client
+    own.alter_user_scram_credentials([change])[user].result(20)
+    guarded.node.myelin("user", "password", user, "--password-file", "-", input="third", environment={
+        "MYELIN_USER": user, "MYELIN_PASSWORD": secret, "MYELIN_MECHANISM": "SCRAM-SHA-256"})
+    for mechanism in SCRAM:
+        with wire.Connection(guarded.port) as connection:
+            converse(connection, mechanism, user, "third")
 
 
 def test_tokens_that_do_not_fit_are_refused(guarded, provider, tmp_path):

@@ -201,5 +201,5 @@ struct AccessTests {
 }
 
 extension Result {
-    fileprivate var refusal: Failure? { if case .failure(let refusal) = self { refusal } else { nil } }
+    var refusal: Failure? { if case .failure(let refusal) = self { refusal } else { nil } }
 }

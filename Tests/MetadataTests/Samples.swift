@@ -118,6 +118,14 @@ let sampleRecords: [(name: String, record: MetadataRecord)] = [
     ),
     ("scram-credential-set", .security(.scramCredentialChanged(user: "ann", .scramSHA256, sampleCredential))),
     ("scram-credential-removed", .security(.scramCredentialChanged(user: "ann", .scramSHA512, nil))),
+    (
+        "access-entry-bound",
+        .security(
+            .entryBound(
+                AccessControlEntry(.allow, .read, on: ResourcePattern(.topic, "pay"), to: .user("ann")), to: topicID))
+    ),
+    ("access-entries-unbound", .security(.entriesUnbound)),
+    ("scram-credential-added", .security(.scramCredentialAdded(user: "ann", .scramSHA256, labeledCredential))),
     ("role-granted", .security(.roleGranted("auditors", to: .user("ann")))),
     ("role-revoked", .security(.roleRevoked("auditors", from: .user("ann")))),
     ("decoy-secret-set", .security(.decoySecretSet([1, 2, 3]))),
@@ -143,6 +151,12 @@ let sampleEntry = AccessControlEntry(
 let sampleCredential = ScramCredential(
     salt: Array(1...8), iterations: 4096, storedKey: Array(repeating: 0xab, count: 32),
     serverKey: Array(repeating: 0xcd, count: 32))
+
+private let labeledCredential = {
+    var credential = sampleCredential
+    credential.label = "2"
+    return credential
+}()
 
 /// With all that anybody may add to it.
 private let accountedLoss: LossManifest = {

@@ -2,6 +2,7 @@
 
 internal import AdminProtocol
 internal import ClusterSecurity
+internal import KafkaFrontEnd
 internal import Metadata
 internal import Settings
 
@@ -35,7 +36,8 @@ extension Doctor {
         let reach = isOpen ? "can read, change and delete every schema" : "has the rights of \(Principal.anonymous)"
         return [
             finding(
-                .registryLogin, .info, broker, "The schema registry needs no login: anyone who reaches its port \(reach).",
+                .registryLogin, .info, broker,
+                "The schema registry needs no login: anyone who reaches its port \(reach).",
                 "Name a SASL listener in myelin.registry.listener, or set myelin.registry.http.enable to false.",
                 command: "myelin config explain myelin.registry.listener")
         ]
@@ -45,7 +47,8 @@ extension Doctor {
     func caseTwins() -> [Admin.Finding] {
         let image = facts.view.image
         let twins =
-            caseTwins(among: image.topicsByName().map(\.name), "topics") + caseTwins(among: image.security.users(), "users")
+            caseTwins(among: image.topicsByName().map(\.name), "topics")
+            + caseTwins(among: image.security.users(), "users")
         guard facts.view.configs.settings[.allowsCaseTwins], image.security.entryCount > 0 else { return twins }
         let setting = BrokerKey.allowsCaseTwins.name
         return twins + [

@@ -45,7 +45,8 @@ extension AdminService {
             $0.offlinePartitionCount = Int32(topic.partitions.count(where: \.isOffline))
             // A log keeps no count of its markers. There are none before the cluster's first transaction.
             $0.isRecordCountUpperBound =
-                $0.cleanupPolicy.contains("compact") || view.image.topic(named: InternalTopic.transactionState.name) != nil
+                $0.cleanupPolicy.contains("compact")
+                || view.image.topic(named: InternalTopic.transactionState.name) != nil
         }
     }
 

@@ -59,7 +59,8 @@ extension BrokerShard {
             refused.groups[place].topics = topics?.keeping(isRefused)
         }
         // Version 10 names topics by id.
-        return refused.refusal(context.version >= 10 ? .unknownTopicID : .topicAuthorizationFailed, version: context.version)
+        return refused.refusal(
+            context.version >= 10 ? .unknownTopicID : .topicAuthorizationFailed, version: context.version)
     }
 
     /// Version 8 asks for several groups at once (KIP-709).

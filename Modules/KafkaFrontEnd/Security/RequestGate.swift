@@ -81,7 +81,8 @@ package final class RequestGate {
         guard let topic = shard.image.topic(id) else { return .unknownTopicID }
         guard let code = refusal(operation, .topic, topic.name, orCluster: other) else { return nil }
         // A client that has just lost its access knows of the topic, and should learn why it fails.
-        let isKnown = allows(.describe, .topic, topic.name) || request.connection.decisions.hasAllowed(topic: topic.name)
+        let isKnown =
+            allows(.describe, .topic, topic.name) || request.connection.decisions.hasAllowed(topic: topic.name)
         return isKnown ? code : .unknownTopicID
     }
 

@@ -44,7 +44,7 @@ private enum Caller: String, CaseIterable {
         switch self {
         case .anonymous, .stranger, .denied: everybody.contains(method.name)
         case .literal, .prefixed: everybody.contains(method.name) || aboutResources.contains(method.name)
-        case .wildcard: true
+        case .wildcard: method != Admin.auditAppend.descriptor
         }
     }
 }
@@ -146,6 +146,37 @@ struct AccessGateTests {
             return nil
         } catch {
             return error as? RPCError
+        }
+    }
+
+    @Test("a rule that is bound to a topic is listed with its id, and goes with it")
+    func boundRules() async throws {
+        try await AdminNode.with { node in
+            _ = try await node.client.createTopic("orders", partitions: 1)
+            var rule = Caller.literal.rules[0]
+            (rule.host, rule.topicID) = ("*", try await node.client.topics().first { $0.name == "orders" }?.topicID)
+            try await node.client.alterAccess(adding: [rule])
+            let listed = try await node.client.accessRules()
+            #expect(listed.bindsRules && listed.rules == [rule])
+            _ = try await node.client.deleteTopics(["orders"])
+            #expect(try await node.client.accessRules().rules.isEmpty)
+            let stale = await #expect(throws: RPCError.self) { try await node.client.alterAccess(adding: [rule]) }
+            #expect(stale?.code == .notFound)
+        }
+    }
+
+    @Test("only a portal may add to the audit log, not even a broker")
+    func auditAppend() async throws {
+        try await AdminNode.with(Self.settings) { node in
+            let action = Admin.AuditedAction.with { ($0.person, $0.action) = ("ann@example.com", "TopicDelete") }
+            let broker = try Self.administrator(node)
+            let refusal = await #expect(throws: RPCError.self) { try await broker.appendAudit([action]) }
+            #expect(refusal?.code == .unauthorized)
+            let portal = try AdminClient(
+                address: node.address, hello: .node(.none, role: .portal, clusterID: "", wants: .broker))
+            #expect(try await portal.appendAudit(Array(repeating: action, count: 501)))
+            await broker.close()
+            await portal.close()
         }
     }
 

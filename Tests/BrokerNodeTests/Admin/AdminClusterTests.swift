@@ -114,6 +114,21 @@ struct AdminClusterTests {
         }
     }
 
+    @Test("the doctor tells of a registry without a login and of names that look alike, and finds neither wrong")
+    func openDefaults() async throws {
+        try await AdminNode.with { node in
+            for topic in ["Twin", "twin", "single"] { _ = try await node.client.createTopic(topic, partitions: 1) }
+            let findings = try await node.client.doctor(checks: ["registry-login", "case-twins"]).findings
+            #expect(findings.map(\.check) == ["registry-login", "case-twins"])
+            #expect(findings.last?.subject == "topics Twin, twin")
+            #expect(findings.allSatisfy { $0.severity == .info })
+        }
+        try await AdminNode.with(["listeners": "SASL_PLAINTEXT://127.0.0.1:0"]) { node in
+            let findings = try await node.client.doctor(checks: ["registry-login", "case-twins"]).findings
+            #expect(findings.isEmpty)
+        }
+    }
+
     @Test("a check that does not exist is refused with the one that was meant")
     func unknownCheck() async throws {
         try await AdminNode.with { node in

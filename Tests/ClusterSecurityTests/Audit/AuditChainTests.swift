@@ -50,6 +50,21 @@ struct AuditChainTests {
         return writer.records
     }()
 
+    @Test("an action in the portal names the person and the portal, and the hash covers both")
+    func portal() throws {
+        var event = AuditEvent("TopicDelete", by: caller("ann@example.com\n", .portal), at: Timestamp(1_000))
+        (event.reporter, event.accountID) = (.user("CN=portal-1"), "a1")
+        var writer = Writer("1-a")
+        writer.write("Start")
+        writer.write(event)
+        let actor = try #require(read(writer.records[1])).actor
+        #expect([actor.user.name, actor.user.uid, actor.invokedBy] == ["ann@example.com\\u{a}", "a1", "CN=portal-1"])
+        #expect(read(writer.records[0])?.actor.invokedBy == nil)
+        #expect(flaws(writer.records).isEmpty)
+        let forged = String(decoding: writer.records[1], as: UTF8.self).replacing("ann@", with: "ben@")
+        #expect(flaws([writer.records[0], Array(forged.utf8)]) == [.altered])
+    }
+
     @Test("an entry says who did what to what, from where and when")
     func entry() throws {
         let entry = try #require(read(written[2]))

@@ -61,6 +61,17 @@ struct FileDiskTests {
         }
     }
 
+    @Test("give the journal what was just written, also where the file system cannot say what it has cached")
+    func readsJustWritten() throws {
+        // tmpfs refuses RWF_NOWAIT, as overlayfs does.
+        let root = "/dev/shm/myelin-disk-\(UUID().uuidString)"
+        defer { try? FileManager.default.removeItem(atPath: root) }
+        let disk = try FileDisk.open(at: root, preferring: .threads)
+        let file = try disk.open("f", .createNew)
+        try disk.write([SharedBytes("0123456789")], to: file, at: 0)
+        #expect(try disk.readJustWritten(file, at: 2, count: 3) == SharedBytes("234"))
+    }
+
     @Test("read what the page cache lost", arguments: [DiskKind.ring, .threads])
     func readsCold(kind: DiskKind) throws {
         try kind.withDisk { disk in

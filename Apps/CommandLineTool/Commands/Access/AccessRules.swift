@@ -27,7 +27,8 @@ extension Admin.AccessRule {
     var document: JSONValue {
         let members = [
             ("principal", principal), ("permission", permission), ("operation", operation),
-            ("resourceType", resourceType), ("resourceName", resourceName), ("patternType", patternType), ("host", host),
+            ("resourceType", resourceType), ("resourceName", resourceName), ("patternType", patternType),
+            ("host", host),
         ]
         let binding = topicID.map { [("topicId", $0.description)] } ?? []
         return .object((members + binding).map { .init($0, .string($1)) })

@@ -108,7 +108,8 @@ struct AuditFilter {
         if let resource, !entry.resources.contains(where: { resource.matches($0) }) { return false }
         guard let user else { return true }
         let actor = entry.actor.user
-        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)") || actor.uid.map(user.matches) == true
+        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)")
+            || actor.uid.map(user.matches) == true
             || entry.resources.contains { ["user", "account"].contains($0.type) && user.matches($0.name) }
     }
 }

@@ -60,7 +60,10 @@ struct UserListReport: Report {
         for user in users {
             let mechanisms = user.credentials.map(\.mechanism).joined(separator: ", ")
             table.add([
-                Cell(user.name), Cell(mechanisms.isEmpty ? "no password" : mechanisms + (user.passwordLabels.count > 1 ? " (two passwords)" : "")),
+                Cell(user.name),
+                Cell(
+                    mechanisms.isEmpty
+                        ? "no password" : mechanisms + (user.passwordLabels.count > 1 ? " (two passwords)" : "")),
                 Cell(user.roles.joined(separator: ", ")),
             ])
         }

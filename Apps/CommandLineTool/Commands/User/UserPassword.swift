@@ -121,7 +121,7 @@ struct UserPassword: ParsableCommand, NodeCommand {
         try context.show(
             PasswordReport(
                 name: name, verb: "changed", password: isNews ? password : nil, validateOnly: false,
- advice: adds ? advice : nil),
+                advice: adds ? advice : nil),
             as: outputOptions.output)
     }
 }
