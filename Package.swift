@@ -328,7 +328,7 @@ let unitTests: [Target] = [
     tests("StorageEngine", ["Primitives", "RecordBatch", "StorageEngine", "Simulation"]),
     tests("ClusterSecurity", ["Primitives", "ClusterSecurity"]),
     tests("Governance", ["Primitives", "Governance"]),
-    tests("Tenancy", ["Primitives", "Text", "Tenancy", "OrderedCollections"]),
+    tests("Tenancy", ["Primitives", "Text", "ClusterSecurity", "Tenancy", "OrderedCollections"]),
     tests("Metering", ["Primitives", "Metering"]),
     tests("Usage", ["Primitives", "Metering", "Usage"]),
     tests("Ledger", ["Primitives", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "OrderedCollections"]),

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("the catalogue follows topics by their ids")
+struct CatalogueTests {
+    @Test(
+        "grants and open requests end with their topic, whether or not its name is back",
+        arguments: [nil, 20 as UInt64])
+    func deletedOutside(successor: UInt64?) throws {
+        var world = try TenancyWorld.provisioned()
+        for name in ["pay.orders", "pay.refunds"] { try world.see(name, id: successor) }
+        #expect(try ["open", "done"].map { try world.request($0)?.state } == [.revoked, .revoked])
+        #expect(try world.topic("pay.refunds")?.topicID?.low == successor)
+        #expect(try world.rules(on: "pay.refunds").isEmpty)
+    }
+
+    @Test("a grant gets the topic's id at first sight")
+    func firstSight() throws {
+        let world = try TenancyWorld.provisioned()
+        let id = try #require(try world.topic("pay.refunds")?.topicID)
+        #expect(try world.rows.find(TopicAccess.self, "production/pay.refunds/web.shop/read")?.topicID == id)
+        #expect(try world.request("done")?.state == .approved)
+    }
+
+    @Test("a grant without an id that is older than the topic's row was for an earlier topic")
+    func leftOverGrant() throws {
+        var world = try TenancyWorld()
+        let topic = try #require(try world.topic("pay.refunds"))
+        try world.rows.decide { $0.delete(topic) }
+        try world.rows.decide(at: 2_000) {
+            try $0.catalogTopic("pay.refunds", id: TopicID(high: 1, low: 20), owner: nil, in: "production")
+        }
+        #expect(try world.request("done")?.state == .revoked)
+    }
+
+    @Test("news that is older than the row changes nothing, and a topic that is yet to be created is not lost")
+    func staleSighting() throws {
+        var world = try TenancyWorld()
+        try world.see("pay.orders", id: nil)
+        let unbound = try #require(try world.topic("pay.orders"))
+        world = try TenancyWorld.provisioned()
+        try world.rows.decide { try $0.note(nil, of: "pay.orders", in: "production", seen: unbound) }
+        #expect(try world.topic("pay.orders") != nil)
+    }
+
+    @Test("masks come back with a topic that its tenant's clients make again")
+    func masksComeBack() throws {
+        var world = try TenancyWorld.provisioned()
+        var edit = TopicEdit()
+        edit.maskedFields = ["email"]
+        let admin = try world.account(.admin)
+        _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
+        try world.see("pay.orders", id: nil)
+        try world.see("pay.orders", id: 20)
+        #expect(try world.topic("pay.orders")?.maskedFields == ["email"])
+    }
+
+    @Test("the name decides on the owner before the setting does", arguments: ["pay.x", "__debezium-heartbeat.pay.db"])
+    func nameWins(name: String) throws {
+        var world = try TenancyWorld.provisioned()
+        try world.see(name, id: 20, owner: "web")
+        #expect(try world.topic(name)?.tenant == "pay")
+    }
+
+    @Test("a new owner decides on open requests and old grants, and the former one no longer does")
+    func transfer() throws {
+        var world = try TenancyWorld.provisioned()
+        let (former, new) = (try world.account(.admin), try world.account(.viewer))
+        _ = try world.rows.decide(at: 2_000) { try $0.createTenant("ads", by: new) }
+        for name in ["pay.orders", "pay.refunds"] { try world.give(name, to: "ads") }
+        #expect(throws: TenancyRefusal.notFound("request", name: "open")) {
+            try world.rows.decide { try $0.approve("open", reason: nil, by: former) }
+        }
+        #expect(try world.rows.overview(for: new).toDecide.map(\.id) == ["open"])
+        #expect(try world.rows.decide(at: 3_000) { try $0.revoke("done", reason: nil, by: new) }.state == .revoked)
+    }
+
+    @Test("only the names that differ are looked at again")
+    func outdated() throws {
+        let world = try TenancyWorld.provisioned()
+        let same = try #require(try world.topic("pay.orders")?.topicID)
+        let ids = ["pay.orders": same, "pay.refunds": TopicID(high: 9, low: 9), "new": TopicID(high: 9, low: 10)]
+        #expect(try world.rows.outdatedTopics(in: "production", given: ids) == ["new", "pay.refunds", "web.clicks"])
+    }
+
+    @Test("a topic that needs approval keeps its masks")
+    func masksOfRequest() throws {
+        var world = try TenancyWorld()
+        var plan = TopicPlan(name: "users")
+        plan.maskedFields = ["email"]
+        let (developer, root) = (try world.account(.developer), try world.account(.platformAdmin))
+        _ = try world.rows.decide {
+            try $0.requestTopic(id: "big", plan, violations: ["large"], of: "pay", in: "production", by: developer)
+        }
+        _ = try world.rows.decide { try $0.approve("big", reason: nil, by: root) }
+        #expect(try world.topic("pay.users")?.maskedFields == ["email"])
+    }
+}

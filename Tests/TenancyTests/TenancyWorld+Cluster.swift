@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+
+/// What a portal does when it looks at the cluster `production`.
+extension TenancyWorld {
+    /// The world, with all that it has asked for in the cluster.
+    static func provisioned() throws -> TenancyWorld {
+        var world = try TenancyWorld()
+        for (number, topic) in try world.rows.all(OwnedTopic.self, where: "state", is: "requested").enumerated() {
+            _ = try world.rows.decide { try $0.confirm(topic) }
+            try world.see(topic.name, id: UInt64(number + 1))
+        }
+        for application in try world.rows.all(ClientApplication.self, where: "state", is: "requested") {
+            _ = try world.rows.decide { try $0.confirm(application) }
+        }
+        return world
+    }
+
+    func topic(_ name: String) throws -> OwnedTopic? { try rows.find(OwnedTopic.self, "production/\(name)") }
+    func request(_ id: String) throws -> ApprovalRequest? { try rows.find(ApprovalRequest.self, id) }
+
+    /// - Parameter id: Nil if the cluster has no such topic.
+    mutating func see(_ name: String, id: UInt64?, owner: String? = nil) throws {
+        let (seen, sighting) = (try topic(name), id.map { TopicSighting(id: TopicID(high: 1, low: $0), owner: owner) })
+        try rows.decide { try $0.note(sighting, of: name, in: "production", seen: seen) }
+    }
+
+    mutating func give(_ name: String, to tenant: String) throws {
+        let root = try account(.platformAdmin)
+        _ = try rows.decide { try $0.adoptTopic(name, of: tenant, in: "production", description: "", by: root) }
+    }
+
+    func access(of user: String? = nil, to topic: String? = nil) throws -> DerivedAccess {
+        try rows.derivedAccess(in: AccessScope(environment: "production", user: user, topic: topic))
+    }
+
+    /// The rules that name a topic, in words.
+    func rules(on topic: String) throws -> [String] { try access(to: topic).rules.map(\.description).sorted() }
+}
