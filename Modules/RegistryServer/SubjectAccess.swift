@@ -27,19 +27,18 @@ struct SubjectAccess: Sendable {
         guard allows(operation, subject) else { throw refusal(operation, subject) }
     }
 
-    /// A client that may read a schema may read what that one refers to, since it is of no use without. So may a client
-    /// of a topic that the subject is associated with.
     func mayRead(_ version: SchemaVersion, in image: RegistryImage) -> Bool {
-        var (pending, seen) = ([version], Set([version.key]))
-        while let next = pending.popLast() {
-            if allows(.describe, next.subject) { return true }
-            if image.associations(of: next.subject).contains(where: { allows(.describe, topic: $0.topic) }) {
-                return true
-            }
-            pending += image.referrers(of: next.key).filter { seen.insert($0.key).inserted }
+        guard let (authorizer, hasTopic) = rules else { return true }
+        let rights = SchemaRights(hasTopic: hasTopic) { user, topic in
+            var asked = client
+            asked.principal = user.map(Principal.user) ?? client.principal
+            return authorizer.allows(asked, .describe, .topic, topic)
         }
-        return false
+        return rights.mayRead(version, in: image)
     }
+
+    /// Whom an association that this client makes depends on.
+    var sponsor: String? { rules == nil || client.node != nil ? nil : client.principal.name }
 
     /// Refuses references to what the client may not read: they would make it readable.
     func requireReferences(of request: Registration, in image: RegistryImage) throws(RegistryRefusal) {

@@ -120,6 +120,32 @@ def test_a_writer_cannot_force_a_schema_past_the_level_of_its_subject(secure):
     assert Caller(secure, "shop").status("POST", f"{path}?force=true", breaking) == 200
 
 
+def test_an_association_ends_with_the_rights_of_its_maker_and_the_owner_can_remove_it(secure):
+    shop, billing = Caller(secure, "shop"), Caller(secure, "billing")
+    rule = ("--operation", "write", "--user", "billing", "--topic", "shop.returns")
+    version = "/subjects/shop.returns-value/versions/1"
+    assert shop.status("POST", "/subjects/shop.returns-value/versions", record("Return")) == 200
+    secure.myelin("acl", "allow", *rule)
+    association = {"resourceName": "billing.copy", "resourceNamespace": "c", "resourceId": "copy",
+                   "associations": [{"subject": "shop.returns-value"}]}
+    secure.until("the writer associates", lambda: billing.status("POST", "/associations", association) == 200)
+    secure.myelin("acl", "remove", *rule, "--yes")
+    secure.until("the former writer is refused", lambda: billing.status("GET", version) == 403)
+    assert [one["resourceName"] for one in shop("GET", "/associations/subjects/shop.returns-value").json()] == ["billing.copy"]
+    assert shop.status("DELETE", "/associations/resources/copy") == 204
+    assert shop("GET", "/associations/subjects/shop.returns-value").json() == []
+
+
+def test_the_owner_s_association_opens_a_subject_to_the_readers_of_the_topic(secure):
+    shop, billing = Caller(secure, "shop"), Caller(secure, "billing")
+    assert shop.status("POST", "/subjects/shop.OrderKey/versions", record("OrderKey")) == 200
+    assert billing.status("GET", "/subjects/shop.OrderKey/versions/1") == 403
+    association = {"resourceName": "shop.orders", "resourceNamespace": "c", "resourceId": "orders",
+                   "associations": [{"subject": "shop.OrderKey", "associationType": "key"}]}
+    assert shop.status("POST", "/associations", association) == 200
+    assert billing.status("GET", "/subjects/shop.OrderKey/versions/1") == 200
+
+
 def test_what_concerns_every_subject_takes_a_right_on_the_cluster(secure):
     shop, root = Caller(secure, "shop"), Caller(secure, "root")
     for path, body in (("/config", {"compatibility": "BACKWARD"}), ("/mode/:.old:", {"mode": "READONLY"}),

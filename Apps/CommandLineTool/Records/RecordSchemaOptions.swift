@@ -18,7 +18,14 @@ struct RecordSchemaOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The same for keys.", valueName: "name"))
     var keyMessage: String?
 
+    @Flag(help: "Avro is in its JSON encoding and nothing else: all fields are there, and decimals are bytes.")
+    var avroJson = false
+
+    @Flag(help: "A string for an Avro decimal is a number, such as \"12.50\".")
+    var quotedDecimals = false
+
     func validate() throws {
+        if avroJson, quotedDecimals { throw ValidationError("Give --avro-json or --quoted-decimals, not both") }
         if message != nil, schema == nil { throw ValidationError("--message needs --schema") }
         if keyMessage != nil, keySchema == nil { throw ValidationError("--key-message needs --key-schema") }
     }
@@ -28,6 +35,8 @@ struct RecordSchemaOptions: ParsableArguments {
     ) async throws -> RecordEncoder {
         var encoder = RecordEncoder()
         guard schema != nil || keySchema != nil else { return encoder }
+        encoder.isAvroJSON = avroJson
+        if quotedDecimals { encoder.decimalStrings = .numbers }
         let registry = try options.session(node, in: context)
         do {
             if let keySchema { encoder.key = try await .init(keySchema, message: keyMessage, from: registry) }

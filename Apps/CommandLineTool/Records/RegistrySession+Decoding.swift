@@ -8,8 +8,10 @@ import WireProtocol
 
 extension RegistrySession {
     /// A decoder that takes its schemas from one context of this registry.
-    func decoder(in context: ContextName, console: Console) -> RecordDecoder {
-        RecordDecoder(console: console) { try await lookUp($0, for: SubjectName($1, in: context), in: context) }
+    func decoder(in context: ContextName, isPlain: Bool, console: Console) -> RecordDecoder {
+        RecordDecoder(isPlain: isPlain, console: console) {
+            try await lookUp($0, for: SubjectName($1, in: context), in: context)
+        }
     }
 
     private func lookUp(

@@ -50,6 +50,7 @@ package final class RecordDecoder {
     private static let missCountMax = 100
     private static let schemaCountMax = 10_000
 
+    private let isPlain: Bool
     private let lookUp: Lookup
     private let console: Console
     /// Holds nil for a tag that names no schema.
@@ -57,7 +58,10 @@ package final class RecordDecoder {
     private var missCounts: [Part: Int] = [:]
     private var hasTold = false
 
-    package init(console: Console, lookUp: @escaping Lookup) { (self.console, self.lookUp) = (console, lookUp) }
+    /// - Parameter isPlain: Whether decimals, dates and times are shown as people write them.
+    package init(isPlain: Bool, console: Console, lookUp: @escaping Lookup) {
+        (self.isPlain, self.console, self.lookUp) = (isPlain, console, lookUp)
+    }
 
     func decode(_ stored: FoundRecord) async throws -> FoundRecord {
         var found = stored
@@ -75,7 +79,8 @@ package final class RecordDecoder {
         // The indexes of a Protobuf message follow the tag, also into a header.
         let payload = tagged.array.dropFirst(tag.byteCount) + (header == nil ? [] : bytes.array)
         do {
-            return DecodedPart(tag: tag, format: schema.format, json: try schema.decode(payload: payload))
+            let json = try isPlain ? schema.plainValue(of: payload) : schema.decode(payload: payload)
+            return DecodedPart(tag: tag, format: schema.format, json: json)
         } catch {
             tellOnce(
                 "the \(part) at \(found.partition)/\(found.record.offset) does not fit the schema it names: \(error)")

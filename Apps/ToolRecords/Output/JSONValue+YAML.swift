@@ -12,7 +12,9 @@ extension JSONValue {
         case .null: Node("null", Tag(.null))
         case .boolean(let value): Node(value ? "true" : "false", Tag(.bool))
         case .number(let text):
-            Int64(text).map { Node(String($0), Tag(.int)) } ?? Node((Double(text) ?? .nan).description, Tag(.float))
+            Int64(text).map { Node(String($0), Tag(.int)) }
+                ?? (Double(text)?.isFinite == true
+                    ? Node(jsonLine) : Node((Double(text) ?? .nan).description, Tag(.float)))
         case .string(let text): Node(text, Tag(.str), Self.style(of: text))
         case .array(let elements): .sequence(Node.Sequence(elements.map(\.node)))
         case .object(let members): .mapping(Node.Mapping(members.map { (Node($0.name), $0.value.node) }))

@@ -21,6 +21,10 @@ package struct RecordEncoder: Sendable {
 
     package var key: Part?
     package var value: Part?
+    /// Whether Avro is read only in its JSON encoding, and not also as people write it.
+    package var isAvroJSON = false
+    /// If undecided, the records read so far may decide it.
+    package var decimalStrings = DecimalStrings.undecided
 
     package init() {}
 
@@ -29,29 +33,50 @@ package struct RecordEncoder: Sendable {
     /// The records up to the first one that does not fit its schema, and what is wrong with that one.
     ///
     /// - Parameter noun: What records were made of: `line` or `value`.
-    package func encode(_ records: [LineRecord], noun: String) -> (records: [LineRecord], flaw: Failure?) {
+    package mutating func encode(_ records: [LineRecord], noun: String) -> (records: [LineRecord], flaw: Failure?) {
         guard !isEmpty else { return (records, nil) }
         var encoded: [LineRecord] = []
-        for line in records {
-            var record = line.record
-            do throws(Failure) {
-                if let key, let text = record.key {
-                    record.key = try key.encode(text, called: "the key of \(noun) \(line.line)")
-                }
-                if let value, let text = record.value {
-                    record.value = try value.encode(text, called: "\(noun) \(line.line)")
-                }
+        for (index, line) in records.enumerated() {
+            do {
+                encoded.append(try encode(line, noun: noun))
             } catch {
-                return (encoded, error)
+                guard hasDoubtfulDecimal(line) else { return (encoded, error) }
+                for later in records[index...] where decimalStrings == .undecided { _ = try? encode(later, noun: noun) }
+                guard decimalStrings == .undecided else { return encode(records, noun: noun) }
+                return (encoded, Failure(error.message, advice: Self.decimalAdvice))
             }
-            encoded.append(LineRecord(line: line.line, record: record))
         }
         return (encoded, nil)
     }
-}
 
-extension RecordEncoder.Part {
-    fileprivate func encode(_ text: SharedBytes, called name: String) throws(Failure) -> SharedBytes {
+    private static let decimalAdvice = [
+        "If such strings are numbers: --quoted-decimals",
+        "If they are bytes, as older versions printed them: --avro-json",
+    ]
+
+    /// Whether a refused line would pass if its decimals were known to be bytes, or known to be numbers.
+    private func hasDoubtfulDecimal(_ line: LineRecord) -> Bool {
+        decimalStrings == .undecided
+            && [DecimalStrings.bytes, .numbers].contains { meaning in
+                var decided = self
+                decided.decimalStrings = meaning
+                return (try? decided.encode(line, noun: "")) != nil
+            }
+    }
+
+    private mutating func encode(_ line: LineRecord, noun: String) throws(Failure) -> LineRecord {
+        var record = line.record
+        if let key, let text = record.key {
+            record.key = try encode(text, as: key, called: "the key of \(noun) \(line.line)")
+        }
+        if let value, let text = record.value {
+            record.value = try encode(text, as: value, called: "\(noun) \(line.line)")
+        }
+        return LineRecord(line: line.line, record: record)
+    }
+
+    private mutating func encode(_ text: SharedBytes, as part: Part, called name: String) throws(Failure) -> SharedBytes
+    {
         let json: JSONValue
         do { json = try JSONValue(parsing: text.array) } catch {
             throw Failure(
@@ -59,9 +84,13 @@ extension RecordEncoder.Part {
                 advice: ["Write each record in one line, and a text between double quotes."])
         }
         do {
-            return SharedBytes(SchemaTag.id(id).bytes + (try schema.payload(of: json, message: messageIndexes)))
+            let payload =
+                isAvroJSON
+                ? try part.schema.payload(of: json, message: part.messageIndexes)
+                : try part.schema.payload(ofPlain: json, message: part.messageIndexes, decimalStrings: &decimalStrings)
+            return SharedBytes(SchemaTag.id(part.id).bytes + payload)
         } catch {
-            throw Failure("\(name) does not fit \(self.name): \(error)")
+            throw Failure("\(name) does not fit \(part.name): \(error)")
         }
     }
 }

@@ -168,11 +168,13 @@ package struct CheckBody: APIBody {
     package var diff: String
     /// Absent if the change breaks no reader, or no writer.
     package var breaksReaders, breaksWriters: BreakageBody?
+    /// What the schema asks for, and validation does not or cannot check; absent if there is nothing.
+    package var warnings: [String]?
 
     package init(
         isAllowed: Bool, level: CompatibilityLevel, objections: [ReasonBody], conflictingVersion: Int32? = nil,
         existingVersion: Int32? = nil, diff: String, breaksReaders: BreakageBody? = nil,
-        breaksWriters: BreakageBody? = nil
+        breaksWriters: BreakageBody? = nil, warnings: [String]? = nil
     ) {
         self.isAllowed = isAllowed
         self.level = level
@@ -182,11 +184,13 @@ package struct CheckBody: APIBody {
         self.diff = diff
         self.breaksReaders = breaksReaders
         self.breaksWriters = breaksWriters
+        self.warnings = warnings
     }
 
     package static let example = CheckBody(
         isAllowed: false, level: .full, objections: [.example], conflictingVersion: 1, existingVersion: 1,
-        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example)
+        diff: exampleDiff, breaksReaders: .example, breaksWriters: .example,
+        warnings: ["/properties/email: 'format' describes a value, and is not checked."])
     package static let schemaName = "SchemaCheck"
 }
 

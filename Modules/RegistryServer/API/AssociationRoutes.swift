@@ -29,8 +29,11 @@ extension Route {
         Route("DELETE /associations/resources/{resource}", "DeleteAssociations") { call in
             try await call.change(call.namedSubject) { image throws(RegistryRefusal) in
                 let associations = call.associationsOfResource(in: image).filter(call.asks)
-                for association in associations { try call.access.requireRight(to: association) }
-                return call.unlessDryRun(try image.delete(associations, cascades: call.flag("cascadeLifecycle")))
+                let (removable, cascades) = (try call.access.removable(associations), call.flag("cascadeLifecycle"))
+                for association in removable where cascades && association.lifecycle == .strong {
+                    try call.access.require(.delete, association.subject)
+                }
+                return call.unlessDryRun(try image.delete(removable, cascades: cascades))
             }
             return .noContent
         },
@@ -44,6 +47,7 @@ extension Route {
             requests = try JSONFields(body).list("associations") { link throws(ParseError) in
                 var association = try Association(resource: body, link: link, in: context)
                 association.resourceID = call.parameters["resource"] ?? association.resourceID
+                association.sponsor = call.access.sponsor
                 let fields = try JSONFields(link)
                 var schema = try fields["schema"].map { json throws(ParseError) in
                     try Registration(json, under: association.subject)
@@ -72,7 +76,7 @@ extension Route {
 extension RegistryCall {
     fileprivate func list(_ associations: (RegistryImage) -> [Association]) async throws -> Reply {
         let visible = associations(try await image()).filter {
-            asks(for: $0) && access.allows(.describe, topic: $0.topic)
+            asks(for: $0) && (access.allows(.describe, topic: $0.topic) || access.owns($0.subject))
         }
         let sorted = visible.sorted {
             ($0.topic, $0.part.rawValue, $0.namespace) < ($1.topic, $1.part.rawValue, $1.namespace)
@@ -97,6 +101,22 @@ extension RegistryCall {
 }
 
 extension SubjectAccess {
+    fileprivate func owns(_ subject: SubjectName) -> Bool { allows(.alterConfigs, subject) || allows(.delete, subject) }
+
+    /// Those associations of one resource that the client may end. Either side may: the owner of the subject, or a client
+    /// that may configure the topic. Clients choose the resource's id, so the others can be a stranger's.
+    ///
+    /// - Throws: If there are some, and the client may end none.
+    fileprivate func removable(_ associations: [Association]) throws(RegistryRefusal) -> [Association] {
+        let allowed = associations.filter { association in
+            let isLoose = association.lifecycle == .weak && !association.isFrozen
+            return owns(association.subject)
+                || isLoose && allows(.alterConfigs, association.part.subject(of: association.topic))
+        }
+        if allowed.isEmpty, let first = associations.first { try requireRight(to: first) }
+        return allowed
+    }
+
     /// An association redirects the topic's producers and keeps the subject from being deleted, so it takes rights on
     /// both.
     fileprivate func requireRight(to association: Association) throws(RegistryRefusal) {

@@ -16,7 +16,7 @@ struct AvroDefaultCheck {
         guard stepsLeft > 0 else { return false }
         stepsLeft -= 1
         switch (type.form, value) {
-        case (.primitive(let primitive), _): return primitive.takesDefault(value)
+        case (.primitive(let primitive), _): return primitive.takes(value)
         case (.array(let type), .array(let elements)):
             return elements.allSatisfy { fits($0, type, among: definitions, open: open) }
         case (.map(let type), .object(let members)):
@@ -42,7 +42,8 @@ struct AvroDefaultCheck {
 }
 
 extension AvroPrimitive {
-    fileprivate func takesDefault(_ value: JSONValue) -> Bool {
+    /// Whether a JSON value is one of this type.
+    func takes(_ value: JSONValue) -> Bool {
         switch (self, value) {
         case (.null, .null), (.boolean, .boolean), (.bytes, .string), (.string, .string): true
         case (.int, .number(let text)): Int32(text) != nil

@@ -62,10 +62,10 @@ struct AvroEncoder {
             guard let number = Int64(text) else { throw mismatch(value, "long") }
             writer.writeVarint64(number)
         case (.float, .number(let text)), (.float, .string(let text)):
-            guard let number = Float(text) else { throw mismatch(value, "float") }
+            guard let number = Self.real(text, as: Float.self) else { throw mismatch(value, "float") }
             writer.writeInteger(number.bitPattern.byteSwapped)
         case (.double, .number(let text)), (.double, .string(let text)):
-            guard let number = Double(text) else { throw mismatch(value, "double") }
+            guard let number = Self.real(text, as: Double.self) else { throw mismatch(value, "double") }
             writer.writeInteger(number.bitPattern.byteSwapped)
         case (.bytes, .string(let text)):
             let bytes = try bytes(text)
@@ -103,6 +103,13 @@ struct AvroEncoder {
             writer.writeBytes(bytes)
         default: throw mismatch(value, definition.name.rawValue)
         }
+    }
+
+    /// Infinity has to be named: a number that is out of the type's range is no value of it.
+    private static func real<Real: BinaryFloatingPoint & LosslessStringConvertible>(
+        _ text: String, as type: Real.Type
+    ) -> Real? {
+        text.contains(where: \.isNumber) ? JSONNumber(text).rounded(to: type) : Real(text)
     }
 
     private mutating func write(_ text: String) {

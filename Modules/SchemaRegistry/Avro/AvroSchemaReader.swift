@@ -17,8 +17,8 @@ struct AvroSchemaReader {
     private var depth = 0
     /// The depth at which the text that is being read began.
     private var depthOfText = 0
-    /// References were checked when they were registered.
-    private var checksDefaults = false
+    /// Whether names and defaults are checked. Those of references were checked when they were registered.
+    private var isStrict = false
     private var defaults: AvroDefaultCheck
 
     init(_ source: SchemaSource, limits: SchemaLimits) {
@@ -40,7 +40,7 @@ struct AvroSchemaReader {
     }
 
     mutating func readSchema() throws(ParseError) -> AvroType {
-        checksDefaults = source.isNew
+        isStrict = source.isNew
         return try readText(source.text)
     }
 
@@ -49,7 +49,8 @@ struct AvroSchemaReader {
         depthOfText = depth
         defer { depthOfText = outer }
         // One level of types takes up to three of JSON: a record, its list of fields, a field.
-        return try readType(try JSONValue(parsing: text, depthMax: 3 * limits.depthMax + 3), in: "")
+        let json = try JSONValue(parsing: JSONValue.removingComments(from: text), depthMax: 3 * limits.depthMax + 3)
+        return try readType(json, in: "")
     }
 
     /// Does nothing for a reference that was read, or that is being read.
@@ -221,7 +222,7 @@ struct AvroSchemaReader {
             field.order = known
         }
         field.defaultValue = value["default"]
-        if checksDefaults, let value = field.defaultValue {
+        if isStrict, let value = field.defaultValue {
             guard defaults.fits(value, type, among: definitions, open: open) else {
                 throw ParseError("The default of '\(name)', \(value.excerpt), is not a value of its type.")
             }
@@ -263,7 +264,7 @@ struct AvroSchemaReader {
                 default: scalar == "_"
                 }
             }
-        guard isValid else {
+        guard isValid || !isStrict else {
             throw ParseError("'\(name)' is not a valid name: use letters, digits and '_', and no digit first.")
         }
     }

@@ -5,13 +5,17 @@ public import Text
 
 /// A JSON Schema of draft 4 to 2020-12. A text that names no draft is read as draft 7.
 ///
-/// As in Confluent's registry, `format` is an annotation and is not checked, and `$dynamicRef` resolves like `$ref`.
+/// As in Confluent's registry, `format` is an annotation and is not checked.
 public struct JSONSchema: Schema {
     let document: JSONValue
     /// All subschemas; the first is the root.
     let subschemas: [JSONSubschema]
     /// Whether a keyword asks which parts of a value other keywords have described.
     let usesUnevaluated: Bool
+    /// The dynamic anchors of each schema resource; empty unless a reference looks for one.
+    let dynamicAnchors: [Int: [PropertyName: Int]]
+    /// What the text asks for, and validation does not or cannot check.
+    public let warnings: [ParseError]
 
     public init(_ source: SchemaSource, limits: SchemaLimits = SchemaLimits()) throws(ParseError) {
         var reader = try JSONSchemaReader(source, limits: limits)
@@ -19,6 +23,8 @@ public struct JSONSchema: Schema {
         document = reader.document
         subschemas = reader.subschemas
         usesUnevaluated = reader.usesUnevaluated
+        dynamicAnchors = reader.usesDynamicAnchors ? reader.dynamicAnchors : [:]
+        warnings = reader.warnings
     }
 
     var title: String? { document["title"]?.stringValue }

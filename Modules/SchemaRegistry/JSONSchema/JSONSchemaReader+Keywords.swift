@@ -15,7 +15,9 @@ extension JSONSchemaReader {
         var parts: [Shape] = []
         for keyword in draft < .draft2019 ? ["$ref"] : ["$ref", "$dynamicRef", "$recursiveRef"] {
             guard let reference = try text(keyword, of: index) else { continue }
-            parts.append(.reference(try target(of: reference, from: index)))
+            let target =
+                try keyword == "$ref" ? target(of: reference, from: index) : dynamicTarget(of: reference, from: index)
+            parts.append(.reference(target))
         }
         // Up to draft 7, keywords next to a reference are ignored.
         if !parts.isEmpty, draft < .draft2019 { return parts }
@@ -33,13 +35,30 @@ extension JSONSchemaReader {
         return parts + (try readTypes(of: index))
     }
 
+    /// Keywords that their author will expect to have an effect, and that have none in the schema's draft.
+    mutating func warnOfIgnoredKeywords(_ members: [JSONMember], at index: Int) {
+        let draft = draft(of: index)
+        let isBesideReference = draft < .draft2019 && value("$ref", of: index) != nil
+        for keyword in members.map(\.name) {
+            if let first = JSONSchemaDraft.firstDrafts[keyword], draft < first {
+                warn("'\(keyword)' is ignored: it needs a '$schema' that names \(first.title) or later.", at: index)
+            } else if isBesideReference, JSONSchemaDraft.constrains(keyword) {
+                warn("'\(keyword)' is ignored: \(draft.title) reads nothing beside '$ref'.", at: index)
+            } else if keyword == "format" {
+                warn("'format' describes a value, and is not checked.", at: index)
+            }
+        }
+    }
+
     /// The rules for the types that the schema names, one of which must hold, then those for types that its keywords
     /// only imply.
     private mutating func readTypes(of index: Int) throws(ParseError) -> [Shape] {
         let known: [PropertyName] = ["null", "boolean", "integer", "number", "string", "array", "object"]
         let schema = value(of: index)
         let names: Set<PropertyName> =
-            if case .string(let name) = schema["type"] { [PropertyName(name)] } else { try names("type", of: index) }
+            if case .string(let name) = value("type", of: index) { [PropertyName(name)] } else {
+                try names("type", of: index)
+            }
         if let unknown = names.subtracting(known).min() {
             throw fault(
                 "'\(unknown)' is not a type. The types are \(known.map(\.rawValue).joined(separator: ", ")).", at: index

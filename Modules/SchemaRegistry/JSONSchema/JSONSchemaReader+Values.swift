@@ -41,12 +41,13 @@ extension JSONSchemaReader {
         return names
     }
 
-    func pattern(_ text: String, of index: Int) throws(ParseError) -> TextPattern {
-        do throws(ParseError) {
-            return try TextPattern(text)
-        } catch {
-            throw fault(error.message, at: index)
+    mutating func pattern(_ text: String, of index: Int) throws(ParseError) -> TextPattern {
+        var pattern = TextPattern(unsupported: text)
+        do { pattern = try TextPattern(text) } catch {
+            guard !isNew else { throw fault(error.message, at: index) }
         }
+        if !pattern.isSupported { warn("\(pattern.obstacle) Validation refuses every value that needs it.", at: index) }
+        return pattern
     }
 
     // MARK: Schemas, which are then read as well
@@ -100,4 +101,9 @@ extension JSONValue {
         }
         return names
     }
+}
+
+extension TextPattern {
+    /// Why a pattern that is not supported cannot be checked.
+    var obstacle: String { "The pattern '\(text)' has syntax that cannot be checked." }
 }

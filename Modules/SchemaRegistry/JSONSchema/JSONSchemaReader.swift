@@ -10,6 +10,16 @@ struct JSONSchemaReader {
     let document: JSONValue
     private(set) var subschemas: [JSONSubschema] = []
     private(set) var usesUnevaluated = false
+    private(set) var usesDynamicAnchors = false
+    /// By schema resource and name. The name of `$recursiveAnchor` is empty.
+    private(set) var dynamicAnchors: [Int: [PropertyName: Int]] = [:]
+    private(set) var warnings: [ParseError] = []
+    let isNew: Bool
+
+    private static let warningCountMax = 20
+    /// False if `$schema` names a meta-schema that leaves out the vocabulary of validation.
+    private var validates = true
+    private var roles: [JSONSchemaRole] = []
 
     /// What the documents have at the place of each subschema.
     private var values: [JSONValue] = []
@@ -48,6 +58,7 @@ struct JSONSchemaReader {
         // One level of types takes two levels of JSON: `properties`, then the name.
         let depthMax = limits.depthMax * 2
         document = try JSONValue(parsing: source.text, depthMax: depthMax)
+        isNew = source.isNew
         try addDocument(document, name: nil)
         for (name, text) in source.references.sorted(by: { $0.key < $1.key }) {
             do throws(ParseError) {
@@ -60,9 +71,36 @@ struct JSONSchemaReader {
 
     /// Reads the first document, with all that it refers to.
     mutating func read() throws(ParseError) {
+        readMetaSchema()
         enqueue(0)
         while let index = unread.popLast() { try readSubschema(index) }
+        if usesDynamicAnchors { try readDynamicTargets() }
+        for index in subschemas.indices {
+            subschemas[index].resource = scopes[scopeIndexes[index]].root
+            if case .reference(let next) = subschemas[index].shape { subschemas[index].link = next }
+        }
         try followReferences()
+    }
+
+    private mutating func readMetaSchema() {
+        guard let uri = document["$schema"]?.stringValue, JSONSchemaDraft(of: document) == nil else { return }
+        warn("'\(uri)' is none of the drafts 4, 6, 7, 2019-09 and 2020-12: the schema is read as draft 7.", at: 0)
+        guard let root = targets[PropertyName(uri)], case .object(let vocabularies)? = values[root]["$vocabulary"]
+        else {
+            return
+        }
+        validates = vocabularies.contains { $0.name.hasSuffix("/vocab/validation") }
+    }
+
+    /// Reads the schemas that only a dynamic reference can reach. A stored schema may have faults there.
+    private mutating func readDynamicTargets() throws(ParseError) {
+        for index in dynamicAnchors.values.flatMap(\.values).sorted() { enqueue(index) }
+        while let index = unread.popLast() {
+            do { try readSubschema(index) } catch {
+                guard !isNew else { throw error }
+                subschemas[index].obstacle = error.message
+            }
+        }
     }
 
     private mutating func readSubschema(_ index: Int) throws(ParseError) {
@@ -73,6 +111,7 @@ struct JSONSchemaReader {
             subschemas[index].tags = members.inlineTags
             subschemas[index].hasDefault = value["default"] != nil
             subschemas[index].isConnectBytes = value["connect.type"] == .string("bytes")
+            warnOfIgnoredKeywords(members, at: index)
             let parts = try readParts(of: index)
             switch parts.count {
             case 0: subschemas[index].shape = .anything
@@ -119,6 +158,7 @@ struct JSONSchemaReader {
     private mutating func add(_ value: JSONValue, parent: Int?, step: String?, scope: Int) -> Int {
         subschemas.append(JSONSubschema(parent: parent, step: step.map { PropertyName($0) }))
         values.append(value)
+        roles.append(parent.map { roles[$0].role(of: value, at: step ?? "") } ?? .schema)
         scopeIndexes.append(scope)
         return subschemas.count - 1
     }
@@ -166,18 +206,26 @@ struct JSONSchemaReader {
         if case .string(let id) = value[scope.draft < .draft6 ? "id" : "$id"] {
             guard id.utf8.count <= JSONSchemaURI.byteCountMax else { throw fault("The '$id' is too long.", at: index) }
             if id.hasPrefix("#") {
-                targets[PropertyName(scope.uri + id)] = index
+                name(index, scope.uri + id)
             } else {
                 scope.uri = JSONSchemaURI.resolve(JSONSchemaURI.split(id).document, against: scope.uri)
                 scope.root = index
-                targets[PropertyName(scope.uri)] = index
+                name(index, scope.uri)
                 scopeIndexes[index] = scopes.count
                 scopes.append(scope)
             }
         }
         for keyword in ["$anchor", "$dynamicAnchor"] {
-            if case .string(let name) = value[keyword] { targets[PropertyName("\(scope.uri)#\(name)")] = index }
+            if case .string(let anchor) = value[keyword] { name(index, "\(scope.uri)#\(anchor)") }
         }
+        if let anchor = value.dynamicAnchor, roles[index] == .schema, !anchor.rawValue.isEmpty || index == scope.root {
+            dynamicAnchors[scope.root, default: [:]][anchor] = index
+        }
+    }
+
+    /// What only looks like a schema, under an unknown keyword, never takes the URI of a real one.
+    private mutating func name(_ index: Int, _ uri: String) {
+        if roles[index] == .schema || targets[PropertyName(uri)] == nil { targets[PropertyName(uri)] = index }
     }
 
     /// Visits all places that have an `$id` or an anchor, so that references find them.
@@ -202,12 +250,22 @@ struct JSONSchemaReader {
 
     func value(of index: Int) -> JSONValue { values[index] }
 
-    func value(_ keyword: String, of index: Int) -> JSONValue? { values[index][keyword] }
+    func value(_ keyword: String, of index: Int) -> JSONValue? {
+        validates || !JSONSchemaDraft.validationKeywords.contains(keyword) ? values[index][keyword] : nil
+    }
 
     func draft(of index: Int) -> JSONSchemaDraft { scopes[scopeIndexes[index]].draft }
 
     func fault(_ message: String, at index: Int) -> ParseError {
         ParseError(message, at: subschemas.path(of: index))
+    }
+
+    /// Keeps each message once, with its first place, and only for the schema's own text.
+    mutating func warn(_ message: String, at index: Int) {
+        guard warnings.count < Self.warningCountMax, !warnings.contains(where: { $0.message == message }),
+            documentRoot(of: index) == 0
+        else { return }
+        warnings.append(fault(message, at: index))
     }
 
     mutating func noteUnevaluated() { usesUnevaluated = true }
@@ -234,9 +292,39 @@ struct JSONSchemaReader {
             enqueue(found)
             return found
         }
-        // Meta-schemas describe schemas, which are hardly ever data, so they accept anything here.
-        if JSONSchemaDraft.isDescribed(by: uri) { return addPart(.anything, of: index) }
+        if JSONSchemaDraft.isDescribed(by: uri) { return try metaSchema(uri, fragment, from: index) }
         throw fault("'\(reference)' leads neither into this schema nor to one of its references.", at: index)
+    }
+
+    /// The same for `$dynamicRef` and `$recursiveRef`, which are dynamic only if their target has the anchor they name.
+    mutating func dynamicTarget(of reference: String, from index: Int) throws(ParseError) -> Int {
+        let target = try target(of: reference, from: index)
+        let anchor = PropertyName(JSONSchemaURI.split(reference).fragment)
+        guard values[target].dynamicAnchor == anchor else { return target }
+        let part = addPart(.reference(target), of: index)
+        subschemas[part].dynamicAnchor = anchor
+        usesDynamicAnchors = true
+        return part
+    }
+
+    /// A place in a draft's own schema. For compatibility it counts as any value, and only validation follows its link.
+    private mutating func metaSchema(_ uri: String, _ fragment: String, from index: Int) throws(ParseError) -> Int {
+        let part = addPart(.anything, of: index)
+        if let draft = JSONSchemaDraft(metaSchema: uri) {
+            let name = "meta-schema:\(draft.rawValue)"
+            if targets[PropertyName(name)] == nil { try addDocument(JSONValue(parsing: draft.metaSchema), name: name) }
+            if let root = targets[PropertyName(name)], fragment.isEmpty || fragment.hasPrefix("/"),
+                let found = try walk(fragment, from: root)
+            {
+                enqueue(found)
+                subschemas[part].link = found
+                return part
+            }
+        }
+        let obstacle = "Nothing can be checked against '\(uri)#\(fragment)', which is not among the references."
+        subschemas[part].obstacle = obstacle
+        warn(obstacle, at: index)
+        return part
     }
 
     private func documentRoot(of index: Int) -> Int {

@@ -1,28 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Text
-
-/// The versions of JSON Schema that read some keywords differently.
-enum JSONSchemaDraft: Int, Comparable {
-    case draft4, draft6, draft7, draft2019, draft2020
-
-    private static let names = ["draft-04/", "draft-06/", "draft-07/", "draft/2019-09/", "draft/2020-12/"]
-
-    /// What `$schema` names; nil where it is missing or unknown.
-    init?(of schema: JSONValue) {
-        guard case .string(let uri) = schema["$schema"], Self.isDescribed(by: uri),
-            let index = Self.names.firstIndex(where: { JSONSchemaURI.path(of: uri).hasPrefix($0) })
-        else { return nil }
-        self.init(rawValue: index)
-    }
-
-    /// Whether `uri` is one of the schemas that describe JSON Schema itself.
-    static func isDescribed(by uri: String) -> Bool {
-        uri.hasPrefix("http://json-schema.org/") || uri.hasPrefix("https://json-schema.org/")
-    }
-
-    static func < (left: JSONSchemaDraft, right: JSONSchemaDraft) -> Bool { left.rawValue < right.rawValue }
-}
 
 /// As much of RFC 3986 as references between schemas need.
 enum JSONSchemaURI {
@@ -93,6 +72,11 @@ enum JSONSchemaURI {
 }
 
 extension JSONValue {
+    /// The name under which a dynamic reference finds this schema; empty for `$recursiveAnchor`.
+    var dynamicAnchor: PropertyName? {
+        self["$recursiveAnchor"] == .boolean(true) ? "" : self["$dynamicAnchor"]?.stringValue.map { PropertyName($0) }
+    }
+
     /// Whether a schema within this value can be referred to by a name.
     var namesTargets: Bool {
         switch self {

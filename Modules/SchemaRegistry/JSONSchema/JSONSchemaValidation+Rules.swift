@@ -29,10 +29,14 @@ extension JSONSchemaValidation {
         if rules.minLength != nil || rules.maxLength != nil {
             isValid = checkCount(text.unicodeScalars.count, "characters", rules.minLength, rules.maxLength)
         }
-        if let pattern = rules.pattern, !pattern.matches(text, steps: &steps) {
+        if let pattern = rules.pattern, !matches(text, pattern) {
             isValid = fail("The string does not match '\(pattern.text)'.")
         }
         return isValid
+    }
+
+    private mutating func matches(_ text: String, _ pattern: TextPattern) -> Bool {
+        pattern.isSupported ? pattern.matches(text, steps: &steps) : giveUp(pattern.obstacle)
     }
 
     private mutating func checkCount(_ count: Int, _ noun: String, _ least: Int?, _ most: Int?) -> Bool {
@@ -116,7 +120,7 @@ extension JSONSchemaValidation {
             isDescribed = true
             isValid = check(member.value, schema, at: member.name)
         }
-        for (pattern, schema) in rules.patterns where pattern.matches(member.name, steps: &steps) {
+        for (pattern, schema) in rules.patterns where matches(member.name, pattern) {
             isDescribed = true
             if !check(member.value, schema, at: member.name) { isValid = false }
         }

@@ -15,7 +15,12 @@ struct JSONSchemaValidation {
 
     private let schemas: [JSONSubschema]
     let usesUnevaluated: Bool
+    private let dynamicAnchors: [Int: [PropertyName: Int]]
+    /// The schema resources that the check has entered, outermost first. Kept only if there are dynamic anchors.
+    private var resources: [Int] = []
     private var errors: [ParseError] = []
+    /// What kept the check from reaching a verdict.
+    private var obstacle: ParseError?
     private var path: [String] = []
     /// How many schemas are being tried whose errors do not matter.
     private var trialCount = 0
@@ -28,11 +33,14 @@ struct JSONSchemaValidation {
     init(_ schema: JSONSchema) {
         schemas = schema.subschemas
         usesUnevaluated = schema.usesUnevaluated
+        dynamicAnchors = schema.dynamicAnchors
     }
 
     mutating func run(_ value: JSONValue) -> [ParseError] {
         _ = check(value, 0)
-        guard steps > 0 else { return [ParseError("Checking the value against its schema takes too long.")] }
+        guard steps > 0 else {
+            return [obstacle ?? ParseError("Checking the value against its schema takes too long.")]
+        }
         return errors
     }
 
@@ -52,6 +60,10 @@ struct JSONSchemaValidation {
             steps = 0
             return false
         }
+        if let obstacle = schemas[index].obstacle { return giveUp(obstacle) }
+        let entersResource = !dynamicAnchors.isEmpty && resources.last != schemas[index].resource
+        if entersResource { resources.append(schemas[index].resource) }
+        defer { if entersResource { resources.removeLast() } }
         // The parts of one schema share what has been evaluated. A nested schema starts with an empty set.
         if schemas[index].isPart { return checkShape(value, index, &evaluated) }
         var own: Evaluated = []
@@ -62,7 +74,7 @@ struct JSONSchemaValidation {
 
     private mutating func checkShape(_ value: JSONValue, _ index: Int, _ evaluated: inout Evaluated) -> Bool {
         switch schemas[index].shape {
-        case .anything: return true
+        case .anything: return schemas[index].link.map { check(value, $0, &evaluated) } ?? true
         case .nothing: return fail("Nothing is permitted here.")
         case .null:
             if case .null = value { return true }
@@ -77,7 +89,8 @@ struct JSONSchemaValidation {
         case .enumeration(let values):
             return values.contains(value.comparable) || fail("The value is none of those that the schema lists.")
         case .constant(let constant): return value.comparable == constant || fail("The value is not \(constant.text).")
-        case .reference(let target): return check(value, target, &evaluated)
+        case .reference(let end):
+            return check(value, dynamicAnchors.isEmpty ? end : next(after: index) ?? end, &evaluated)
         case .negation(let schema):
             var ignored: Evaluated = []
             return !isValid(value, schema, &ignored) || fail("The value is one that the schema excludes.")
@@ -87,6 +100,16 @@ struct JSONSchemaValidation {
         case .combined(let combination, let schemas): return checkCombined(value, combination, schemas, &evaluated)
         case .parts(let parts): return parts.reduce(true) { check(value, $1, &evaluated) && $0 }
         }
+    }
+
+    /// Where a reference leads from the resources that the check is in.
+    private mutating func next(after index: Int) -> Int? {
+        guard let anchor = schemas[index].dynamicAnchor else { return schemas[index].link }
+        steps -= resources.count
+        for resource in resources {
+            if let target = dynamicAnchors[resource]?[anchor] { return target }
+        }
+        return schemas[index].link
     }
 
     private mutating func checkCombined(
@@ -127,6 +150,13 @@ struct JSONSchemaValidation {
         path.append(trialCount == 0 ? step() : "")
         defer { path.removeLast() }
         return check(part, schema)
+    }
+
+    /// Ends the whole check. A plain failure would not do, because `not` and `if` would take it for an answer.
+    mutating func giveUp(_ reason: String) -> Bool {
+        if steps > 0 { obstacle = ParseError(reason, at: trialCount == 0 ? path.pointer : "") }
+        steps = 0
+        return false
     }
 
     /// Records an error and returns false, so that a rule can end with it.

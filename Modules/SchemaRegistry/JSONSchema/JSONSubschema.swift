@@ -17,6 +17,14 @@ struct JSONSubschema: Sendable {
     var isConnectBytes = false
     /// From `confluent:tags`.
     var tags: [String] = []
+    /// The root of the schema resource that holds this schema: the nearest one with an `$id`, or the document.
+    var resource = 0
+    /// The next schema on the way of a reference. `shape` has the end of that way, as far as the text tells it.
+    var link: Int?
+    /// Set if the reference leads to the outermost schema with this dynamic anchor, where there is one.
+    var dynamicAnchor: PropertyName?
+    /// Why no value can be checked against this schema.
+    var obstacle: String?
 
     enum Shape: Sendable {
         case anything

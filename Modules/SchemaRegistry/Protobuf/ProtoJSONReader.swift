@@ -107,7 +107,11 @@ struct ProtoJSONReader {
         _ value: JSONValue, of field: ProtoTypes.Field
     ) throws(ParseError) -> ProtoRecord.Value {
         switch field.type {
-        case .message(let index): return .record(try record(value, as: index))
+        case .message(let index):
+            if let decimal = try types.messages[index].record(ofDecimal: value.unquotedNumber) {
+                return .record(decimal)
+            }
+            return .record(try record(value, as: index))
         case .enumeration(let index):
             let type = types.enums[index]
             switch value {
@@ -138,11 +142,8 @@ struct ProtoJSONReader {
         case (.bytes, _): throw ParseError("Bytes in base64 are expected.")
         case (.bool, .boolean(let value)): return .number(value ? 1 : 0)
         case (.bool, _): throw ParseError("true or false is expected.")
-        case (.float, _):
-            let number = try real(value)
-            guard number.isInfinite || !Float(number).isInfinite else { throw ParseError("The number is too large.") }
-            return .number(UInt64(Float(number).bitPattern))
-        case (.double, _): return .number(try real(value).bitPattern)
+        case (.float, _): return .number(UInt64(try real(value, as: Float.self).bitPattern))
+        case (.double, _): return .number(try real(value, as: Double.self).bitPattern)
         case (.int32, _), (.sint32, _), (.sfixed32, _):
             return .number(try integer(value, in: Int128(Int32.min)...Int128(Int32.max)))
         case (.uint32, _), (.fixed32, _): return .number(try integer(value, in: 0...Int128(UInt32.max)))
@@ -155,25 +156,27 @@ struct ProtoJSONReader {
     /// A whole number, written with or without quotes; `1.0` and `1e3` are whole too.
     private static func integer(_ value: JSONValue, in range: ClosedRange<Int128>) throws(ParseError) -> UInt64 {
         guard case .number(let text) = value.unquotedNumber else { throw ParseError("A whole number is expected.") }
-        guard let number = Int128(text) ?? Double(text).flatMap(Int128.init(exactly:)) else {
-            throw ParseError("\(text) is not a whole number.")
-        }
-        guard range.contains(number) else {
+        let written = JSONNumber(text)
+        guard written.isInteger else { throw ParseError("\(text) is not a whole number.") }
+        guard let number = written.unscaled(by: 0, digitCountMax: 20).flatMap({ Int128($0) }), range.contains(number)
+        else {
             throw ParseError("\(text) is not within \(range.lowerBound) and \(range.upperBound).")
         }
         return UInt64(truncatingIfNeeded: number)
     }
 
-    private static func real(_ value: JSONValue) throws(ParseError) -> Double {
+    private static func real<Real: BinaryFloatingPoint & LosslessStringConvertible>(
+        _ value: JSONValue, as type: Real.Type
+    ) throws(ParseError) -> Real {
         switch value {
         case .string("NaN"): return .nan
         case .string("Infinity"): return .infinity
         case .string("-Infinity"): return -.infinity
         default:
-            guard case .number(let text) = value.unquotedNumber, let number = Double(text) else {
-                throw ParseError("A number is expected.")
+            guard case .number(let text) = value.unquotedNumber else { throw ParseError("A number is expected.") }
+            guard let number = JSONNumber(text).rounded(to: type) else {
+                throw ParseError("\(text) is too \(Real(text)?.isZero == true ? "small" : "large").")
             }
-            guard number.isFinite else { throw ParseError("\(text) is too large.") }
             return number
         }
     }
@@ -251,9 +254,6 @@ struct ProtoJSONReader {
 extension JSONValue {
     /// A string that is a JSON number becomes that number.
     fileprivate var unquotedNumber: JSONValue {
-        guard case .string(let text) = self, let value = try? JSONValue(parsing: text), case .number = value,
-            value.text == text
-        else { return self }
-        return value
+        stringValue.flatMap(JSONNumber.init(validating:)).map { .number($0.text) } ?? self
     }
 }

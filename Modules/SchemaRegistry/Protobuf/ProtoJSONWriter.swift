@@ -6,10 +6,11 @@ internal import Text
 /// Shows messages as JSON, by protobuf's mapping.
 struct ProtoJSONWriter {
     let types: ProtoTypes
+    private let isPlain: Bool
     /// The current nesting depth. The reader limits it too, but not inside an `Any`.
     private var depth = 0
 
-    init(types: ProtoTypes) { self.types = types }
+    init(types: ProtoTypes, isPlain: Bool) { (self.types, self.isPlain) = (types, isPlain) }
 
     mutating func json(_ record: ProtoRecord, as index: Int) throws(ParseError) -> JSONValue {
         depth += 1
@@ -78,7 +79,12 @@ struct ProtoJSONWriter {
 
     private mutating func json(_ value: ProtoRecord.Value, of field: ProtoTypes.Field) throws(ParseError) -> JSONValue {
         switch (value, field.type) {
-        case (.record(let record), .message(let index)): try json(record, as: index)
+        case (.record(let record), .message(let index)):
+            if isPlain, let number = types.messages[index].decimal(in: record) {
+                number
+            } else {
+                try json(record, as: index)
+            }
         case (.number(let bits), .enumeration(let index)): json(Int32(truncatingIfNeeded: bits), of: types.enums[index])
         case (.number(let bits), .scalar(let scalar)): Self.json(bits, of: scalar)
         case (.bytes(let bytes), .scalar(.string)): .string(String(decoding: bytes.array, as: UTF8.self))

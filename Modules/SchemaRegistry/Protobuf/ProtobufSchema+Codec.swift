@@ -34,10 +34,14 @@ extension ProtobufSchema {
     }
 
     /// Shows a message as JSON, by protobuf's mapping.
-    public func decode(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0]) throws(ParseError) -> JSONValue {
+    ///
+    /// - Parameter isPlain: Whether Confluent's decimal is shown as a number.
+    public func decode(_ bytes: some Collection<UInt8>, message indexes: [Int] = [0], isPlain: Bool = false)
+        throws(ParseError) -> JSONValue
+    {
         let index = try message(indexes)
         let record = try ProtoReader(types: types).read(SharedBytes(Array(bytes)), as: index)
-        var writer = ProtoJSONWriter(types: types)
+        var writer = ProtoJSONWriter(types: types, isPlain: isPlain)
         return try writer.json(record, as: index)
     }
 

@@ -12,12 +12,35 @@ extension ParsedSchema {
         case .avro(let schema):
             guard case .primitive(.bytes) = schema.type.form else { return try schema.decode(payload) }
             // Serializers leave out the length of a value that is all bytes.
-            return .string(String(String.UnicodeScalarView(payload.map(Unicode.Scalar.init))))
+            return .avroBytes(payload)
         case .json: return try JSONValue(parsing: payload)
         case .protobuf(let schema):
             let (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: payload)
             return try schema.decode(payload.dropFirst(byteCount), message: indexes)
         }
+    }
+
+    /// Like `decode`, but with decimals, dates and times as people write them.
+    public func plainValue(of payload: some Collection<UInt8>) throws(ParseError) -> JSONValue {
+        switch self {
+        case .avro(let schema): return schema.plain(try decode(payload: payload), as: schema.type)
+        case .json: return try decode(payload: payload)
+        case .protobuf(let schema):
+            let (indexes, byteCount) = try ProtobufSchema.messageIndexes(in: payload)
+            return try schema.decode(payload.dropFirst(byteCount), message: indexes, isPlain: true)
+        }
+    }
+
+    /// Like `payload(of:message:)`, but also takes what `plainValue` gives, and Avro without its optional fields.
+    ///
+    /// - Parameter decimalStrings: If undecided, the value may decide it, even a value that is then refused.
+    public func payload(
+        ofPlain value: JSONValue, message indexes: [Int] = [0], decimalStrings: inout DecimalStrings
+    ) throws(ParseError) -> [UInt8] {
+        guard case .avro(let schema) = self else { return try payload(of: value, message: indexes) }
+        var reader = AvroPlainReader(definitions: schema.definitions, decimalStrings: decimalStrings)
+        defer { decimalStrings = reader.decimalStrings }
+        return try payload(of: reader.encoded(value, as: schema.type))
     }
 
     /// - Parameter indexes: Which message of a Protobuf schema the value is.

@@ -22,10 +22,17 @@ public struct RecordValidator: Sendable {
     private let requirements: RecordRequirements
     private let image: RegistryImage
     private let now: Timestamp
+    private let rights: SchemaRights
     private var matches: [Match] = []
 
-    /// - Parameter now: The time for rules that ask for it.
-    public init(_ requirements: RecordRequirements, image: RegistryImage, at now: Timestamp = .none) {
+    /// - Parameters:
+    ///   - now: The time for rules that ask for it.
+    ///   - rights: The producer's. A refusal quotes nothing of a schema that the producer may not read.
+    public init(
+        _ requirements: RecordRequirements, image: RegistryImage, at now: Timestamp = .none,
+        for rights: SchemaRights = .unrestricted
+    ) {
+        self.rights = rights
         self.now = now
         self.requirements = requirements
         self.image = image
@@ -40,6 +47,34 @@ public struct RecordValidator: Sendable {
         _ part: RecordPart, _ content: SharedBytes?, header: SharedBytes? = nil, schemas: inout SchemaCache
     ) throws(RecordViolation) {
         guard let content, let strategy = requirements.strategy(for: part) else { return }
+        do {
+            try check(part, content, header: header, strategy, &schemas)
+        } catch {
+            let tagged = header ?? content
+            guard let tag = SchemaTag(leading: Self.start(of: tagged)), isHidden(tag, part) else { throw error }
+            throw RecordViolation(
+                error.kind, "the \(part) is refused, and the producer may not read schema \(tag.text) to learn why")
+        }
+    }
+
+    private static func start(of tagged: SharedBytes) -> [UInt8] {
+        tagged.slice(from: 0, count: min(tagged.count, tagByteCountMax)).array
+    }
+
+    /// Whether the tag names a schema that the producer may not read, in a context that the topic can lead to.
+    private func isHidden(_ tag: SchemaTag, _ part: RecordPart) -> Bool {
+        let associated = image.associations(ofTopic: requirements.topic).filter { $0.part == part }.map(\.subject)
+        let subjects = associated.map(image.resolvingAlias) + [subject(named: "\(requirements.topic)-\(part)")]
+        return Set(subjects.map(\.context) + [requirements.context]).contains { context in
+            guard let versions = try? versions(tag, of: part, in: context) else { return false }
+            return !versions.contains { rights.mayRead($0, in: image) }
+        }
+    }
+
+    private mutating func check(
+        _ part: RecordPart, _ content: SharedBytes, header: SharedBytes?, _ strategy: SubjectNameStrategy,
+        _ schemas: inout SchemaCache
+    ) throws(RecordViolation) {
         let tagged = header ?? content
         let match: Match
         if let known = matches.first(where: { $0.entry.matches(part, tagged) }) {
@@ -78,7 +113,7 @@ public struct RecordValidator: Sendable {
         _ part: RecordPart, _ tagged: SharedBytes, isHeader: Bool, _ strategy: SubjectNameStrategy,
         _ schemas: inout SchemaCache
     ) throws(RecordViolation) -> Match {
-        let bytes = tagged.slice(from: 0, count: min(tagged.count, Self.tagByteCountMax)).array
+        let bytes = Self.start(of: tagged)
         guard let tag = SchemaTag(leading: bytes) else {
             let place = isHeader ? "the header __\(part)_schema_id" : "the \(part)"
             throw RecordViolation(

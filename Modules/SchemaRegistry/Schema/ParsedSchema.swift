@@ -35,6 +35,9 @@ public enum ParsedSchema: Sendable {
         }
     }
 
+    /// What the schema asks for, and validation does not or cannot check.
+    public var warnings: [ParseError] { if case .json(let schema) = self { schema.warnings } else { [] } }
+
     public var canonicalText: String { schema.canonicalText }
     public var normalizedText: String { schema.normalizedText }
 

@@ -29,7 +29,7 @@ public struct SchemaSource: Hashable, Sendable {
     /// The referenced texts by the name used to refer to each, including indirect references.
     public var references: [String: String]
     /// Whether the schema is about to be registered. A stored schema may break rules that older registries did not
-    /// check, such as that an Avro default fits its field.
+    /// check, such as that an Avro default fits its field, or that a name has no hyphen.
     public var isNew: Bool
 
     public init(_ text: String, references: [String: String] = [:], isNew: Bool = true) {

@@ -41,7 +41,7 @@ extension JSONValue {
     /// nil for a text that is no JSON.
     init?(schemaText text: String) {
         // An Avro type takes up to four levels of JSON.
-        try? self.init(parsing: text, depthMax: 4 * SchemaLimits().depthMax)
+        try? self.init(parsing: Self.removingComments(from: text), depthMax: 4 * SchemaLimits().depthMax)
     }
 
     fileprivate func collectAvroNames(in namespace: String, used: inout Set<String>, defined: inout Set<String>) {

@@ -21,6 +21,9 @@ public struct Association: Hashable, Sendable {
     public var lifecycle: Lifecycle
     /// The subject takes no further versions.
     public var isFrozen: Bool
+    /// The user who made it. The topic's clients may read the subject only as long as this user may. Nil where access
+    /// was not controlled, or a node of the cluster made it.
+    public var sponsor: String?
 
     /// - Parameters:
     ///   - resource: The members about the topic.

@@ -40,7 +40,10 @@ extension RegistryImage {
         try requireWritable(new.subject)
         let old = associations(ofTopic: new.topic).first { $0.resourceID == new.resourceID && $0.part == new.part }
         guard old != new else { return [] }
-        if let old {
+        if var old {
+            // Repeating an association makes the client its sponsor.
+            old.sponsor = new.sponsor
+            guard old != new else { return [.association(new, exists: true)] }
             guard mayExist, new.replaces(old) else { throw .topicIsAssociated(old) }
             guard !old.isFrozen else { throw .frozen(old) }
         }

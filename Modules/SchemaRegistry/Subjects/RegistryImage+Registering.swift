@@ -50,7 +50,25 @@ extension RegistryImage {
         let sent = try candidate(request, isNew: false).definition
         let versions = versions(of: request.subject, includingDeleted: includingDeleted)
         let inherited = inheriting(sent, for: request, as: nil)
-        return versions.last { matches(sent, $0) } ?? versions.last { matches(inherited, $0) }
+        if let found = versions.last(where: { matches(sent, $0) }) ?? versions.last(where: { matches(inherited, $0) }) {
+            return found
+        }
+        guard sent.format == .protobuf, Base64.decode(request.definition.text) != nil else { return nil }
+        return versions.last { version in
+            guard let described = describedDefinition(of: version, for: request) else { return false }
+            let stored = SchemaVersion(version.key, id: version.id, described)
+            return matches(sent, stored) || matches(inherited, stored)
+        }
+    }
+
+    /// What would be stored of a Protobuf version if `request` sent its descriptor. Reading a descriptor drops custom
+    /// options, so a file that has any never equals its own descriptor.
+    private func describedDefinition(of version: SchemaVersion, for request: Registration) -> SchemaDefinition? {
+        guard case .protobuf(let schema)? = try? parse(version) else { return nil }
+        var request = request
+        request.definition = version.definition
+        request.definition.text = schema.serializedText
+        return try? candidate(request, isNew: false).definition
     }
 
     /// Why the subject would refuse a schema; empty when it would take it.

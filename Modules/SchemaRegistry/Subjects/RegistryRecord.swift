@@ -45,7 +45,9 @@ public enum RegistryRecord: Sendable {
         case "MODE": return .mode(subject, try fields?.choice("mode"))
         case "CONTEXT": return try key.text("context").map { .context(ContextName($0), exists: json != nil) }
         case "ASSOC":
-            return .association(try Association(resource: json ?? keyJSON, link: json ?? keyJSON), exists: json != nil)
+            var association = try Association(resource: json ?? keyJSON, link: json ?? keyJSON)
+            association.sponsor = try fields?.text("sponsor")
+            return .association(association, exists: json != nil)
         case "NOOP" where subject.name == lastIDSubject:
             return try fields?.integer("id").map { .lastID(subject.context, SchemaID($0)) }
         default: return nil
@@ -97,7 +99,10 @@ public enum RegistryRecord: Sendable {
         case .context(let context, let exists):
             return exists ? ["tenant": "default", "context": .string(context.rawValue)] : nil
         case .association(let association, let exists):
-            return exists ? association.json.adding(["tenant": "default"]) : nil
+            let more = JSONValue(omittingEmpty: [
+                "tenant": "default", "sponsor": association.sponsor.map(JSONValue.string),
+            ])
+            return exists ? association.json.adding(more) : nil
         case .lastID(_, let id): return ["id": JSONValue(id.rawValue)]
         }
     }

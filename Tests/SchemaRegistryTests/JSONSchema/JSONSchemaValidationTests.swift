@@ -100,6 +100,57 @@ struct JSONSchemaValidationTests {
         #expect(try !errors(#"{"pattern":"^(a+)+$"}"#, "\"\(text)b\"").isEmpty)
     }
 
+    @Test(
+        "a dynamic reference leads to the outermost schema with its anchor",
+        arguments: [
+            ("2020-12", #""$dynamicAnchor":"node""#, ##""$dynamicRef":"#node""##),
+            ("2019-09", #""$recursiveAnchor":true"#, ##""$recursiveRef":"#""##),
+        ])
+    func dynamicReferences(draft: String, anchor: String, reference: String) throws {
+        let schema = """
+            {"$schema":"https://json-schema.org/draft/\(draft)/schema","$id":"urn:short",\(anchor),"maxItems":1,
+             "$ref":"urn:list","$defs":{"list":{"$id":"urn:list",\(anchor),"items":{\(reference)}}}}
+            """
+        #expect(try errors(schema, "[[1]]").isEmpty)
+        #expect(try errors(schema, "[[1,2]]").map(\.path) == ["/0"])
+    }
+
+    @Test("a value can be required to be a schema", arguments: ["draft-04", "draft-07", "draft/2020-12"])
+    func metaSchemas(draft: String) throws {
+        let schema = #"{"$ref":"http://json-schema.org/\#(draft)/schema#"}"#
+        #expect(try errors(schema, #"{"properties":{"a":{"type":["string"],"minLength":1}}}"#).isEmpty)
+        #expect(
+            try errors(schema, #"{"properties":{"a":{"minLength":-1}}}"#).map(\.path) == ["/properties/a/minLength"])
+    }
+
+    @Test("a pattern that cannot be checked gives no verdict, not even under 'not'")
+    func uncheckedPattern() throws {
+        let schema = #"{"properties":{"a":{"not":{"pattern":"(?x) a"}}}}"#
+        #expect(try errors(schema, "{}").isEmpty)
+        #expect(
+            try errors(schema, #"{"a":"b"}"#).map(\.message) == [
+                "The pattern '(?x) a' has syntax that cannot be checked."
+            ])
+    }
+
+    @Test("a stored schema loads even if its pattern is invalid")
+    func storedPattern() throws {
+        let text = #"{"pattern":"(?i)a**"}"#
+        #expect(throws: ParseError.self) { try JSONSchema(SchemaSource(text)) }
+        #expect(try JSONSchema(SchemaSource(text, isNew: false)).warnings.count == 1)
+    }
+
+    @Test(
+        "what is not checked is named",
+        arguments: [
+            (#"{"prefixItems":[{}]}"#, "'prefixItems'"), (#"{"format":"email"}"#, "'format'"),
+            (##"{"$ref":"#/x","x":{},"minimum":1}"##, "'minimum'"), (#"{"pattern":"\\p{Greek}"}"#, "Greek"),
+            (#"{"$schema":"urn:mine"}"#, "'urn:mine'"), (#"{"$ref":"http://json-schema.org/geo"}"#, "geo"),
+        ])
+    func warnings(schema: String, named: String) throws {
+        #expect(try JSONSchema(SchemaSource(schema)).warnings.map { $0.message.contains(named) } == [true])
+    }
+
     @Test("a schema that leads nowhere ends with an error")
     func endless() throws {
         let errors = try errors(##"{"allOf":[{"$ref":"#"}]}"##, "1")

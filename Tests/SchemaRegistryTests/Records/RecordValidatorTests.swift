@@ -18,6 +18,7 @@ private struct Topic {
     var image = RegistryImage()
     var requirements = RecordRequirements(topic: "orders")
     var schemas = SchemaCache()
+    var rights = SchemaRights.unrestricted
 
     mutating func register(_ definition: SchemaDefinition, as id: Int32, under subject: SubjectName) {
         image.replay(.version(SchemaVersion(VersionKey(subject, id), id: SchemaID(id), definition)))
@@ -25,7 +26,7 @@ private struct Topic {
 
     mutating func violation(_ bytes: [UInt8]?, as part: RecordPart = .value, header: [UInt8]? = nil) -> RecordViolation?
     {
-        var validator = RecordValidator(requirements, image: image)
+        var validator = RecordValidator(requirements, image: image, for: rights)
         do {
             try validator.check(
                 part, bytes.map { SharedBytes($0) }, header: header.map { SharedBytes($0) }, schemas: &schemas)
@@ -53,6 +54,19 @@ struct RecordValidatorTests {
         #expect(topic.schemas.count == 0)
         topic.image.replay(.subjectDeleted("orders-value", upTo: 1))
         #expect(topic.violation(tag(1))?.message == "schema 1 of the value was deleted from subject 'orders-value'")
+    }
+
+    @Test("a refusal quotes only a schema that the producer may read")
+    func hiddenSchemas() {
+        var topic = Topic()
+        topic.register(avro, as: 1, under: "pay-value")
+        topic.requirements.level = .payload
+        topic.requirements.valueStrategy = .recordName
+        #expect(topic.violation(tag(1))?.message.contains("shop.Order") == true)
+        topic.rights = SchemaRights(hasTopic: { _ in true }, mayDescribe: { $1 == "orders" })
+        #expect(
+            topic.violation(tag(1))?.message
+                == "the value is refused, and the producer may not read schema 1 to learn why")
     }
 
     @Test("tombstones, null keys and parts that the topic does not check pass")

@@ -39,6 +39,7 @@ struct Proposal {
             definition.references.append(try await Self.resolve(reference, in: subject.context, at: registry))
         }
         schema = try await Self.parse(definition, of: file, in: subject.context, at: registry)
+        file.warn(of: schema, on: context.console)
         (self.subject, self.file, self.definition, normalizes) = (subject, file, definition, contract.normalize)
     }
 

@@ -4,6 +4,7 @@ import ArgumentParser
 import Foundation
 import SchemaRegistry
 import Text
+import ToolRecords
 
 /// A schema as somebody saved it.
 struct SchemaFile {
@@ -62,10 +63,17 @@ struct SchemaFile {
             }
         }
         do {
-            return try ParsedSchema(format, source)
+            let schema = try ParsedSchema(format, source)
+            if isNew { warn(of: schema, on: context.console) }
+            return schema
         } catch {
             throw invalid(error, missing: missing.min(), remedy: "FILE, or the folder that has it: --include FOLDER")
         }
+    }
+
+    /// Says what the schema asks for, and validation does not or cannot check.
+    func warn(of schema: ParsedSchema, on console: Console) {
+        for warning in schema.warnings { console.tell("\(name): \(warning)") }
     }
 
     /// - Parameters:

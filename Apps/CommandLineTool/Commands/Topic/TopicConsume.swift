@@ -70,6 +70,9 @@ struct TopicConsume: ParsableCommand, NodeCommand {
     @Flag(help: "Print keys and values as they are stored, also those that name a schema.")
     var raw = false
 
+    @Flag(help: "Print Avro in its JSON encoding: decimals as bytes, dates and times as numbers.")
+    var avroJson = false
+
     @Option(help: ArgumentHelp("The context of the registry in which ids of schemas count.", valueName: "name"))
     var schemaContext = "."
 
@@ -96,7 +99,7 @@ struct TopicConsume: ParsableCommand, NodeCommand {
         let registry = raw ? nil : try registryOptions.session(node, in: context)
         let printer = RecordPrinter(
             try form(on: context.terminal),
-            decoder: registry?.decoder(in: ContextName(schemaContext), console: context.console),
+            decoder: registry?.decoder(in: ContextName(schemaContext), isPlain: !avroJson, console: context.console),
             console: context.console)
         let chosen = try choose(from: await node.describe(topic))
         do {

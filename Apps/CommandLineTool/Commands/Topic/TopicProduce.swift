@@ -101,7 +101,7 @@ struct TopicProduce: ParsableCommand, NodeCommand {
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let partition = try await checkPartition(of: node.describe(topic))
-        let encoder = try await schemaOptions.encoder(from: registryOptions, node, in: context)
+        var encoder = try await schemaOptions.encoder(from: registryOptions, node, in: context)
         let noun = value.isEmpty ? "line" : "value"
         let input =
             try value.isEmpty ? file.map { try InputReader(path: $0) } ?? InputReader(context.input()) : nil

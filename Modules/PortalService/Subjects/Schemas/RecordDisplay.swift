@@ -12,70 +12,44 @@ package struct SeenRecord: Sendable {
     package var partition: Int32
     package var offset: Int64
     package var timestamp: Timestamp
+    /// Masked fields are hidden here and in the value.
     package var key: String?
-    /// Masked fields are hidden. nil for a tombstone.
+    /// nil for a tombstone.
     package var value: String?
 }
 
 /// Turns records into text: as JSON where they name a schema that the account may read, and with fields masked.
 struct RecordDisplay: Sendable {
     private static let textLengthMax = 4_000
-    private static let mask = "•••"
 
-    private let maskedFields: [String]
-    private var schemas: [SchemaTag: ParsedSchema] = [:]
+    private let mask: FieldMask
+    private var schemas: [SchemaTag: (schema: ParsedSchema, synonyms: [String: [String]])] = [:]
 
     /// Fetches the schemas that `records` name. A record whose schema does not arrive in time is shown undecoded.
     init(for records: [ConsumerRecord], of topic: OwnedTopic, registry: VisibleRegistry) async {
-        maskedFields = topic.maskedFields
+        mask = FieldMask(topic.maskedFields)
         let deadline = ContinuousClock.now + ClusterEnvironment.registryTimeout
         for tag in Set(records.flatMap { record in RecordPart.allCases.compactMap { record.tagged($0)?.tag } }) {
-            schemas[tag] = try? await registry.environment.askRegistry(until: deadline) {
+            let schema = try? await registry.environment.askRegistry(until: deadline) {
                 try await registry.schema(tag, in: topic.name)
             }
+            schemas[tag] = schema.map { ($0, SchemaOutline(of: $0).synonyms) }
         }
     }
 
     func seen(_ record: ConsumerRecord) -> SeenRecord {
-        let key = decoded(.key, of: record) ?? record.keyText
-        let value = decoded(.value, of: record) ?? record.valueText.map(masked)
+        let (key, value) = mask.showing(key: content(.key, of: record), value: content(.value, of: record))
         return SeenRecord(
             partition: record.partition.partition.rawValue, offset: record.offset.rawValue, timestamp: record.timestamp,
             key: key.map { String($0.prefix(Self.textLengthMax)) },
             value: value.map { String($0.prefix(Self.textLengthMax)) })
     }
 
-    private func decoded(_ part: RecordPart, of record: ConsumerRecord) -> String? {
-        guard let (tag, payload) = record.tagged(part), let value = try? schemas[tag]?.decode(payload: payload) else {
-            return nil
-        }
-        // Protobuf's JSON calls the field `card_number` `cardNumber`, and users may have named it either way.
-        func folded(_ name: String) -> String { name.lowercased().filter { $0 != "_" } }
-        let names = Set(maskedFields.map(folded))
-        return value.masking(with: Self.mask) { names.contains(folded($0)) }.text
-    }
-
-    /// Text that is not JSON is hidden entirely, because the masked fields cannot be located in it.
-    private func masked(_ text: String) -> String {
-        guard !maskedFields.isEmpty else { return text }
-        guard let value = try? JSONValue(parsing: text) else { return Self.mask }
-        return value.masking(with: Self.mask, where: Set(maskedFields).contains).text
-    }
-}
-
-extension JSONValue {
-    /// Replaces the values of the chosen members at any depth.
-    fileprivate func masking(with mask: String, where isMasked: (String) -> Bool) -> JSONValue {
-        switch self {
-        case .null, .boolean, .number, .string: self
-        case .array(let values): .array(values.map { $0.masking(with: mask, where: isMasked) })
-        case .object(let members):
-            .object(
-                members.map {
-                    JSONMember(
-                        $0.name, isMasked($0.name) ? .string(mask) : $0.value.masking(with: mask, where: isMasked))
-                })
-        }
+    private func content(_ part: RecordPart, of record: ConsumerRecord) -> FieldMask.Content? {
+        guard let (tag, payload) = record.tagged(part), let (schema, synonyms) = schemas[tag],
+            let value = try? schema.plainValue(of: payload)
+        else { return (part == .key ? record.key : record.value).map { .undecoded($0.array) } }
+        return .decoded(value, synonyms: synonyms)
     }
 }
 

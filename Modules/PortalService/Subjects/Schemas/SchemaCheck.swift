@@ -32,6 +32,8 @@ package struct SchemaCheck: Sendable {
     package var readers: Breakage?
     /// Set if programs that use the proposal could not read data written with the latest version.
     package var writers: Breakage?
+    /// What the schema asks for, and validation does not or cannot check.
+    package var warnings: [String] = []
 }
 
 /// An application that may read or write a topic.

@@ -14,6 +14,13 @@ extension SelfService {
         VisibleRegistry(environment: try environment(topic.environment), store: store, account: account)
     }
 
+    /// The masked fields of a topic that match no field of its latest schemas. Empty also if the account cannot read
+    /// these now.
+    package func unmatchedMasks(of topic: OwnedTopic, for account: Account) async -> [String] {
+        guard !topic.maskedFields.isEmpty, let registry = try? registry(of: topic, for: account) else { return [] }
+        return (try? await registry.environment.askRegistry { try await registry.unmatchedMasks(of: topic) }) ?? []
+    }
+
     /// The topic's row, if the account may change its schemas.
     package func topicForSchemaChange(_ name: String, in environment: String?, by account: Account) async throws
         -> OwnedTopic
@@ -50,6 +57,7 @@ extension SelfService {
                 existingNumber: verdict.isCompatible
                     ? try await client.version(of: proposal, in: subject.name)?.number : nil,
                 diff: SchemaDiff(from: latest?.readableText ?? "", to: schema.readableText))
+            check.warnings = schema.warnings.map(\.description)
             if !verdict.isCompatible {
                 check.objection = try await objection(to: schema, in: subject, verdict, registry)
             }

@@ -3,7 +3,7 @@
 internal import Primitives
 internal import RegistryClient
 package import SchemaRegistry
-internal import Tenancy
+package import Tenancy
 internal import Text
 
 /// The part of an environment's schema registry that one account may read.
@@ -18,9 +18,14 @@ package struct VisibleRegistry: Sendable {
     private var client: RegistryClient { environment.registry }
 
     private func requireVisible(_ subject: SubjectName) async throws {
-        guard try await store.read({ try $0.showsSchemas(of: subject.topic(), in: environment.name, to: account) })
-        else {
-            throw TenancyRefusal.forbidden(needs: "access to topic '\(subject.topic())'")
+        try await store.read { rows in
+            // `orders-com.example.Order` follows the topic `orders` if there is one, as it does in the registry.
+            let named = subject.topic { _ in true }
+            let exists = try rows.find(OwnedTopic.self, OwnedTopic.id(environment.name, named)) != nil
+            let topic = subject.topic { _ in exists }
+            guard try rows.showsSchemas(of: topic, in: environment.name, to: account) else {
+                throw TenancyRefusal.forbidden(needs: "access to topic '\(topic)'")
+            }
         }
     }
 
@@ -70,6 +75,23 @@ package struct VisibleRegistry: Sendable {
     /// refers to: the author's right to the references was checked when it was registered.
     func parseOwn(_ version: SchemaVersion) async throws -> ParsedSchema {
         try await client.parse(version.definition, in: version.subject.context)
+    }
+
+    /// The masked fields of a topic that match no field of its latest schemas; none if its values have no schema.
+    package func unmatchedMasks(of topic: OwnedTopic) async throws -> [String] {
+        guard !topic.maskedFields.isEmpty else { return [] }
+        var fields: [[String]] = []
+        for part in RecordPart.allCases {
+            guard let latest = try await subject(part, of: topic.name, recent: 1).recent.first else {
+                if part == .value { return [] }
+                continue
+            }
+            guard let schema = try? await parseOwn(latest), let paths = SchemaOutline(of: schema).paths else {
+                return []
+            }
+            fields += paths
+        }
+        return FieldMask(topic.maskedFields).unmatched(among: fields)
     }
 
     /// The schema that a record of `topic` names; nil unless it is under a subject that the account may read.

@@ -59,7 +59,8 @@ extension CheckBody {
             objections: check.objection?.reasons.map(ReasonBody.init) ?? [],
             conflictingVersion: check.objection?.version, existingVersion: check.existingNumber,
             diff: check.diff.hunkText, breaksReaders: check.readers.map(BreakageBody.init),
-            breaksWriters: check.writers.map(BreakageBody.init))
+            breaksWriters: check.writers.map(BreakageBody.init), warnings: check.warnings.isEmpty ? nil : check.warnings
+        )
     }
 }
 

@@ -24,6 +24,8 @@ struct SchemaPanel: Sendable {
     var withheld: String?
     /// Set if the values have no schema.
     var noSchema: NoSchemaView?
+    /// The masked fields that the schemas lack; nil if there are none.
+    var unmatchedMasks: String?
 }
 
 /// Explains schemas where there is none yet.
@@ -119,6 +121,8 @@ extension PortalPages {
                     schema: SchemaTextView(latest.definition),
                     versions: subject.recent.map { VersionRow($0, href: href(part, of: topic, version: $0.number)) }))
         }
+        let unmatched = try await registry.unmatchedMasks(of: topic)
+        if !unmatched.isEmpty { panel.unmatchedMasks = unmatched.joined(separator: ", ") }
         return panel
     }
 

@@ -99,6 +99,10 @@ extension SchemaCheckView {
             let title = objection.version.map { "It conflicts with version \($0)" } ?? "Why the registry refuses it"
             breakages.append(Breakage(breaks: title, advice: "", reasons: objection.reasons))
         }
+        if !check.warnings.isEmpty {
+            let reasons = check.warnings.map { Incompatibility(kind: "", path: "", message: $0) }
+            breakages.append(Breakage(breaks: "What the brokers would not check", advice: "", reasons: reasons))
+        }
         guard let latest else { return }
         if let readers = check.readers {
             breakages.append(

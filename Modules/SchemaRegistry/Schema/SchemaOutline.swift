@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Text
+
+/// The names of a schema's fields and how they nest, the same for all formats.
+public struct SchemaOutline: Sendable {
+    private struct Field {
+        /// The name in decoded values comes first. Empty for a step that is no field, such as into an array.
+        var names: [String]
+        var type: Int
+    }
+
+    /// Types that are used many times multiply the paths.
+    private static let stepCountMax = 20_000
+    private static let depthMax = 200
+
+    /// The fields of each type. -1 stands for a type without any.
+    private var types: [[Field]]
+    private var roots: [Field]
+
+    public init(of schema: ParsedSchema) {
+        switch schema {
+        case .avro(let avro):
+            roots = avro.type.namedTypes.map { Field(names: [], type: $0) }
+            types = avro.definitions.map { definition in
+                guard case .record(let fields, _) = definition.body else { return [] }
+                return fields.flatMap { field in
+                    (field.type.namedTypes + [-1]).map { Field(names: [field.name] + field.aliases, type: $0) }
+                }
+            }
+        case .json(let json):
+            roots = [Field(names: [], type: 0)]
+            types = json.subschemas.map { Self.fields(of: $0.shape) }
+        case .protobuf(let protobuf):
+            // A record may hold any message of the file. The nested ones are reached as fields.
+            roots = protobuf.types.ownMessages.map { Field(names: [], type: $0) }
+            types = protobuf.types.messages.map { message in
+                message.fields.map { field in
+                    let names = message.isMapEntry ? [] : [field.jsonName, field.name]
+                    guard case .message(let type) = field.type else { return Field(names: names, type: -1) }
+                    return Field(names: names, type: type)
+                }
+            }
+        }
+    }
+
+    /// For a name in decoded values, the other names of such fields: Avro's aliases, and the name in a `.proto` file.
+    public var synonyms: [String: [String]] {
+        var synonyms: [String: [String]] = [:]
+        for field in types.joined() {
+            for name in field.names.dropFirst() where synonyms[field.names[0]]?.contains(name) != true {
+                synonyms[field.names[0], default: []].append(name)
+            }
+        }
+        return synonyms
+    }
+
+    /// For each field, all names of the fields that lead to it and its own; nil if they are too many. A recursive type
+    /// is entered twice.
+    public var paths: [[String]]? {
+        var paths: [[String]] = []
+        var pending = roots.map { (field: $0, path: [String](), outer: [Int]()) }
+        for _ in 0..<Self.stepCountMax {
+            guard let (field, above, outer) = pending.popLast() else { return paths }
+            guard outer.count < Self.depthMax, pending.count < Self.stepCountMax else { return nil }
+            let (path, entered) = (above + field.names, outer + [field.type])
+            if !field.names.isEmpty { paths.append(path) }
+            guard outer.count(where: { $0 == field.type }) < 2, let inner = types[safe: field.type] else { continue }
+            pending += inner.map { ($0, path, entered) }
+        }
+        return nil
+    }
+
+    private static func fields(of shape: JSONSubschema.Shape) -> [Field] {
+        func unnamed(_ types: [Int?]) -> [Field] { types.compactMap { $0.map { Field(names: [], type: $0) } } }
+        switch shape {
+        case .object(let rules):
+            return rules.properties.map { Field(names: [$0.rawValue], type: $1) }
+                + unnamed(rules.patterns.map(\.schema) + rules.dependentSchemas.values.sorted())
+                + unnamed([rules.additional])
+        case .array(let rules): return unnamed(rules.prefix ?? []) + unnamed([rules.items, rules.additional])
+        case .reference(let target): return unnamed([target])
+        case .conditional(_, let then, let otherwise): return unnamed([then, otherwise])
+        case .combined(_, let parts), .parts(let parts): return unnamed(parts)
+        default: return []
+        }
+    }
+}
+
+extension AvroType {
+    /// The definitions that the type is or holds, without those inside of them.
+    fileprivate var namedTypes: [Int] {
+        switch form {
+        case .primitive: []
+        case .array(let type), .map(let type): type.namedTypes
+        case .union(let branches): branches.flatMap(\.namedTypes)
+        case .named(let place): [place]
+        }
+    }
+}
