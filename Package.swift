@@ -108,7 +108,8 @@ let modules: [Target] = [
     module("StorageEngine", .on, ["CShims", "Primitives", "RecordBatch"]),
     module("ClusterSecurity", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("Governance", .on, ["Primitives"]),
-    module("Tenancy", .off, ["Primitives", "Text", "ClusterSecurity", "Governance", "OrderedCollections"]),
+    module(
+        "Tenancy", .off, ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "DequeModule"]),
     module("Usage", .on, ["Primitives", "Text", "Metering"]),
     module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),
@@ -234,7 +235,10 @@ let modules: [Target] = [
         ]),
     module(
         "Portal", .off,
-        ["Primitives", "Settings", "Transport", "HTTPRouting", "Tables", "PortalService", "PortalWeb", "Logging"]),
+        [
+            "Primitives", "Tenancy", "Settings", "Transport", "HTTPRouting", "Tables", "PortalService", "PortalWeb",
+            "Logging",
+        ]),
 ]
 
 let apps: [Target] = [

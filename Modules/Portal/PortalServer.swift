@@ -6,6 +6,7 @@ public import Logging
 internal import PortalService
 internal import PortalWeb
 internal import Tables
+internal import Tenancy
 public import Transport
 
 /// A portal with its listener: the API under `/api/v1`, pages everywhere else.
@@ -32,16 +33,21 @@ public struct PortalServer: Sendable {
             TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite"), in: environments[0],
             logger: logger)
         let service = SelfService(
-            store: store, environments: environments, admins: settings.admins,
+            store: store, environments: environments,
+            signInRules: SignInRules(
+                admins: settings.admins, adminGroups: settings.adminGroups, groupDays: settings.groupDays),
             allowsRegistration: settings.allowsRegistration,
             passwords: PasswordWorker(logRounds: settings.passwordLogRounds), logger: logger)
-        let site = PortalSite(service: service, address: settings.address, provider: settings.identityProvider)
+        let site = PortalSite(
+            service: service, address: settings.address, provider: settings.identityProvider,
+            proxies: settings.trustedProxies)
         do {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
             let worker = PortalWorker(service: service, webhookHosts: settings.webhookHosts, address: address)
             let jobs =
-                [.brokers, .provisioning(Subject.all.flatMap(\.provisionedRows))] + Subject.all.flatMap(\.jobs)
+                [.brokers, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
+                + Subject.all.flatMap(\.jobs)
             return PortalServer(
                 listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })
         } catch {

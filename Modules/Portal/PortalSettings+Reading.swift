@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import FoundationEssentials
 internal import PortalService
 public import Settings
 public import Transport
@@ -23,7 +22,8 @@ extension PortalSettings {
             environments.append(try EnvironmentSettings(further: name, settings, credentials: credentials))
         }
         if let path = settings[.portalClientTrust] ?? settings[.tlsTrustPath] {
-            let trust = try Self.certificates(at: path)
+            let trust = TrustFile(path: path)
+            _ = try trust.certificates()
             for index in environments.indices { environments[index].clientTrust = trust }
         }
         self.init(
@@ -35,6 +35,14 @@ extension PortalSettings {
         webhookHosts = settings[.portalWebhookHosts]
         passwordLogRounds = settings[.portalPasswordLogRounds]
         address = settings[.portalAddress].map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
+        if let address, address.drop(while: { $0 != "/" }).dropFirst(2).contains(where: "/?#".contains) {
+            throw PortalSettingsError.addressWithPath(address)
+        }
+        for proxy in settings[.portalTrustedProxies] {
+            guard trustedProxies.add(proxy) else { throw PortalSettingsError.invalidProxy(proxy) }
+        }
+        adminGroups = settings[.portalAdminGroups]
+        groupDays = settings[.portalProviderGroupDays]
         if let issuer = settings[.portalProviderIssuer] {
             guard let clientID = settings[.portalProviderClientID], address != nil else {
                 throw PortalSettingsError.incompleteProvider
@@ -42,14 +50,10 @@ extension PortalSettings {
             identityProvider = IdentityProviderSettings(
                 issuer: issuer, clientID: clientID, clientSecret: settings[.portalProviderClientSecret],
                 tls: try settings[.portalProviderTrust].map { try TLSContext(TLSSettings(trustPath: $0)) })
+            identityProvider?.scopes = ["openid"] + settings[.portalProviderScopes].filter { $0 != "openid" }
+            identityProvider?.groupsClaim = settings[.portalProviderGroupsClaim]
+            identityProvider?.trustsEmail = settings[.trustsPortalProviderEmail]
         }
-    }
-
-    private static func certificates(at path: String) throws(PortalSettingsError) -> String {
-        guard let text = try? String(contentsOfFile: path, encoding: .utf8) else {
-            throw .unreadable(path: path)
-        }
-        return text
     }
 }
 
@@ -71,7 +75,8 @@ enum PortalSettingsError: Error, CustomStringConvertible {
     case environmentNamedTwice(String)
     case folderUnusable(path: String)
     case incompleteProvider
-    case unreadable(path: String)
+    case addressWithPath(String)
+    case invalidProxy(String)
 
     var description: String {
         switch self {
@@ -80,7 +85,10 @@ enum PortalSettingsError: Error, CustomStringConvertible {
         case .folderUnusable(let path): "the folder \(path) cannot be made"
         case .incompleteProvider:
             "myelin.portal.oidc.issuer needs myelin.portal.oidc.client.id and myelin.portal.address beside it"
-        case .unreadable(let path): "\(path) cannot be read"
+        case .addressWithPath(let address):
+            "myelin.portal.address is '\(address)', but the portal cannot serve below a path: give it a host name or a port of its own"
+        case .invalidProxy(let proxy):
+            "myelin.portal.trusted.proxies has '\(proxy)', which is neither an IP address nor a network such as 10.0.0.0/8"
         }
     }
 }

@@ -15,6 +15,11 @@ public struct PortalSettings: Sendable {
     public var address: String?
     /// Emails of the platform's administrators; empty: the first account that registers is one.
     public var admins: [String] = []
+    /// The identity provider's groups whose members are the platform's administrators.
+    public var adminGroups: [String] = []
+    /// For how many days after a sign-in the roles of a person's groups last.
+    public var groupDays = 14
+    public var trustedProxies = TrustedProxies()
     /// Whether people make accounts themselves.
     public var allowsRegistration = true
     /// Where people can sign in without a password of the portal; needs `address`.

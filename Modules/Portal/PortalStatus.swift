@@ -17,7 +17,7 @@ public struct PortalStatus: Sendable {
                     try $0 + rows.unsettled(of: Subject.all.flatMap(\.provisionedRows), in: $1).count
                 }
             }
-            obstacle = nil
+            obstacle = await store.trouble
         } catch {
             (waitingCount, obstacle) = (0, "\(error)")
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Logging
-internal import Tenancy
+package import Tenancy
 
 /// What accounts do with the portal, whether through the API or the pages.
 package struct SelfService: Sendable {
@@ -9,7 +9,7 @@ package struct SelfService: Sendable {
     var store: TenancyStore
     /// Never empty. The first is the default for requests that name no environment.
     package let environments: [ClusterEnvironment]
-    let admins: [String]
+    let signInRules: SignInRules
     package let allowsRegistration: Bool
     let passwords: PasswordWorker
     /// Limits registrations per client address, so that one client cannot fill the portal's topic with accounts.
@@ -19,21 +19,23 @@ package struct SelfService: Sendable {
     /// Limits failed sign-ins per email and per address. It is generous because many people may share an address.
     let failures = UseLimit(perSecond: 1, burst: 100)
     package let costMetrics = CostMetrics()
+    package let auditLog: AuditLog
     package let logger: Logger
 
     /// Applies stored decisions to the clusters.
     var provisioner: Provisioner { Provisioner(store: store, environments: environments) }
 
     package init(
-        store: TenancyStore, environments: [ClusterEnvironment], admins: [String], allowsRegistration: Bool,
+        store: TenancyStore, environments: [ClusterEnvironment], signInRules: SignInRules, allowsRegistration: Bool,
         passwords: PasswordWorker, logger: Logger
     ) {
         self.store = store
         self.environments = environments
-        self.admins = admins
+        self.signInRules = signInRules
         self.allowsRegistration = allowsRegistration
         self.passwords = passwords
         self.logger = logger
+        auditLog = AuditLog(admin: environments[0].admin, logger: logger)
     }
 
     package func environment(_ name: String?) throws -> ClusterEnvironment {

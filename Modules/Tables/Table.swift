@@ -4,6 +4,7 @@ public import AdminClient
 internal import FoundationEssentials
 public import MyelinClient
 internal import Primitives
+internal import Synchronization
 internal import TopicLog
 
 /// Rows that several processes read, search and change: the newest record of each key in a compacted topic.
@@ -26,6 +27,8 @@ public final class Table: Sendable {
     private let follower: TopicFollower
     private let writer: TopicWriter
     private let report: @Sendable (String) -> Void
+    /// Why the last change could not be stored; nil once another one was.
+    private let writeTrouble = Mutex<TableError?>(nil)
 
     /// Opens the index; `start` begins to follow the topic.
     ///
@@ -109,10 +112,27 @@ public final class Table: Sendable {
             do {
                 return try await change(decide, until: deadline, &lost)
             } catch {
-                guard lost.isEmpty else { throw TableError.unknownOutcome(topic: settings.topic) }
+                let error = lost.isEmpty ? error : TableError.unknownOutcome(topic: settings.topic)
+                if let trouble = error as? TableError { writeTrouble.withLock { $0 = trouble } }
                 throw error
             }
         }
+    }
+
+    /// Why the topic cannot be read now, or why the last change could not be stored; nil if all is well.
+    public var trouble: String? {
+        get async {
+            if let cause = await follower.trouble {
+                return "topic \(topic.name) cannot be read: \(TableIndex.text(of: cause))"
+            }
+            return writeTrouble.withLock { $0 }.map { "changes cannot be stored: \($0)" }
+        }
+    }
+
+    /// After a change that could not be stored, finds out whether one can be now, by deleting a row that never exists.
+    public func probe() async throws {
+        guard writeTrouble.withLock({ $0 != nil }) else { return }
+        try await change { _ in (TableChange([TableChange.Row(kind: "probe", id: "probe", document: nil)]), ()) }
     }
 
     /// A write whose response was lost. If it is stored at all, possibly later, it is stored at `position`.
@@ -153,6 +173,7 @@ public final class Table: Sendable {
             switch try await writer.append(change.records(in: topic, id: id), at: snapshot.position) {
             case .stored(let end):
                 lost = []
+                writeTrouble.withLock { $0 = nil }
                 // The change is stored, so it succeeds even if it cannot be read back in time.
                 try? await reach(end, until: deadline)
                 return answer

@@ -6,7 +6,8 @@ public struct TableSettings: Hashable, Sendable {
     public var topic: String
     /// File of the SQLite index. It can be deleted at any time, and is then built again.
     public var indexPath: String
-    /// The JSON fields that have an index, so that a lookup by them does not scan all rows of a kind.
+    /// The JSON fields that have an index, so that a lookup by them does not scan all rows of a kind. Fields with a
+    /// comma between them share one index.
     public var indexedMembers: [String]
     /// The JSON fields for full-text search, by kind. Matches in the first field rank first.
     public var searchedMembers: [String: [String]]
@@ -27,7 +28,7 @@ public struct TableSettings: Hashable, Sendable {
     /// Identifies the SQLite schema. An index with a different layout is rebuilt.
     var layout: String {
         let searched = searchedMembers.sorted { $0.key < $1.key }.map { "\($0.key):\($0.value.joined(separator: ","))" }
-        return "3 " + ([indexedMembers.joined(separator: ",")] + searched).joined(separator: " ")
+        return "3 " + ([indexedMembers.joined(separator: ";")] + searched).joined(separator: " ")
     }
 }
 

@@ -11,13 +11,6 @@ public struct Invitation: Row {
     public var id: String { Member.id(tenant, account) }
 }
 
-/// How a group of the identity provider has raised a member's role.
-public struct GroupGrant: Codable, Hashable, Sendable {
-    public var group: String
-    /// The role that the member has without the group; nil if there is none.
-    public var ownRole: TenantRole?
-}
-
 /// One line of a tenant's list of members.
 public struct RosterEntry: Hashable, Sendable {
     public enum Standing: String, Codable, CaseIterable, Sendable {
@@ -42,16 +35,24 @@ public struct RosterEntry: Hashable, Sendable {
 extension Rows {
     /// Everybody whom the tenant's administrators have named, sorted by name. The caller checks who may see it.
     public func roster(of tenant: String) throws -> [RosterEntry] {
-        let members = try all(Member.self, where: "tenant", is: tenant).map { member in
-            let account = try find(Account.self, member.account)
-            return RosterEntry(
-                name: member.account, role: member.role,
-                standing: account.map { $0.provedAt == nil ? .unproved : .proved } ?? .invited)
+        let members = try all(Member.self, where: "tenant", is: tenant)
+        let named: [RosterEntry] = try members.compactMap { member in
+            guard let role = member.ownRole else { return nil }
+            guard let account = try find(Account.self, member.account) else {
+                return RosterEntry(name: member.account, role: role, standing: .invited)
+            }
+            let isProved = account.provedAt != nil || member.isVouchedFor == true
+            return RosterEntry(name: member.account, role: role, standing: isProved ? .proved : .unproved)
+        }
+        let groups = try all(GroupRole.self, where: "tenant", is: tenant).map { row in
+            RosterEntry(
+                name: GroupRole.prefix + row.group, role: row.role, standing: .group,
+                accounts: members.filter { $0.byGroup?.group == row.group }.map(\.account))
         }
         let invited = try all(Invitation.self, where: "tenant", is: tenant).map {
             RosterEntry(name: $0.account, role: $0.role, standing: .invited)
         }
-        return (members + invited).sorted { $0.name < $1.name }
+        return (named + groups + invited).sorted { $0.name < $1.name }
     }
 }
 
@@ -59,33 +60,52 @@ extension Rows {
 extension Draft {
     /// Gives a role in a tenant: at once to an account that exists, and otherwise as an invitation. An address that is
     /// invited stays so, because a stranger may have registered it since.
+    ///
+    /// - Parameter email: An address, or `group:NAME` for a group of the identity provider.
     public mutating func admit(email: String, to tenant: String, as role: TenantRole) throws {
-        let email = try Self.normalized(email: email)
         if role != .admin { try keepAdministrator(of: tenant, without: email) }
-        let member = try find(Member.self, Member.id(tenant, email))
-        let invitation = Invitation(tenant: tenant, account: email, role: role)
-        guard try find(Account.self, email) != nil, try find(Invitation.self, invitation.id) == nil else {
-            if let member { delete(member) }
+        if let group = GroupRole.group(in: email) { return try setRole(role, ofGroup: group, in: tenant) }
+        let invitation = Invitation(tenant: tenant, account: try Self.normalized(email: email), role: role)
+        guard let account = try find(Account.self, invitation.account) else {
+            if let member = try find(Member.self, invitation.id) { delete(member) }
             return put(invitation)
         }
-        put(Member(tenant: tenant, account: email, role: role))
+        guard try find(Invitation.self, invitation.id) == nil else { return put(invitation) }
+        try setMember(account, of: tenant, ownRole: role)
     }
 
-    /// Takes a role or an invitation away.
+    /// Takes away what `admit` gave.
     public mutating func dismiss(email: String, from tenant: String) throws {
-        let email = try Self.normalized(email: email)
         try keepAdministrator(of: tenant, without: email)
+        if let group = GroupRole.group(in: email) { return try setRole(nil, ofGroup: group, in: tenant) }
+        let email = try Self.normalized(email: email)
+        try deleteLinks(of: email, for: .invitation(tenant: tenant))
         if let invitation = try find(Invitation.self, Member.id(tenant, email)) { return delete(invitation) }
         guard let member = try find(Member.self, Member.id(tenant, email)) else {
             throw TenancyRefusal.notFound("member", name: email)
         }
-        delete(member)
+        if let grant = member.byGroup, grant.ownRole == nil {
+            throw TenancyRefusal.conflict(
+                "'\(email)' has the role through the group '\(grant.group)': the identity provider decides who is in it"
+            )
+        }
+        guard let account = try find(Account.self, email) else { return delete(member) }
+        try setMember(account, of: tenant, ownRole: nil)
     }
 
     /// Ends every role in a tenant, and every way to get one.
     public mutating func dismissEverybody(from tenant: String) throws {
+        for entry in try roster(of: tenant) { try deleteLinks(of: entry.name, for: .invitation(tenant: tenant)) }
         for member in try all(Member.self, where: "tenant", is: tenant) { delete(member) }
         for invitation in try all(Invitation.self, where: "tenant", is: tenant) { delete(invitation) }
+        for group in try all(GroupRole.self, where: "tenant", is: tenant) { delete(group) }
+    }
+
+    /// Gives the role of an invitation to an account whose address is proved.
+    mutating func accept(_ invitation: Invitation, for account: Account, isVouchedFor: Bool = false) throws {
+        delete(invitation)
+        try deleteLinks(of: account.email, for: .invitation(tenant: invitation.tenant))
+        try setMember(account, of: invitation.tenant, ownRole: invitation.role, isVouchedFor: isVouchedFor)
     }
 
     /// Turns the roles of an address that has no account into invitations. Earlier versions stored them as members.
@@ -96,12 +116,13 @@ extension Draft {
         }
     }
 
-    /// Refuses if `email` is the only account that administers the tenant.
-    func keepAdministrator(of tenant: String, without email: String) throws {
-        let admins = try all(Member.self, where: "tenant", is: tenant).filter {
-            try $0.role == .admin && find(Account.self, $0.account) != nil
-        }
-        guard admins.map(\.account) == [email] else { return }
-        throw TenancyRefusal.conflict("'\(email)' is the last administrator of '\(tenant)': name another one before")
+    /// Refuses if `name` is the only account or group that administers the tenant.
+    func keepAdministrator(of tenant: String, without name: String) throws {
+        let name = GroupRole.group(in: name).map { GroupRole.prefix + $0 } ?? Account.id(of: name)
+        let accounts = try all(Member.self, where: "tenant", is: tenant)
+            .filter { try $0.ownRole == .admin && find(Account.self, $0.account) != nil }
+        let groups = try all(GroupRole.self, where: "tenant", is: tenant).filter { $0.role == .admin }
+        guard accounts.map(\.account) + groups.map({ GroupRole.prefix + $0.group }) == [name] else { return }
+        throw TenancyRefusal.conflict("'\(name)' is the last administrator of '\(tenant)': name another one before")
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import OrderedCollections
+
 extension Rows {
     /// An account's API tokens, without its browser sessions.
     public func apiTokens(of account: Account) throws -> [AccessToken] {
@@ -21,25 +23,78 @@ extension Draft {
         where token.use == .session && token.id != session {
             delete(token)
         }
+        try deleteLinks(of: account.email, for: .password)
+    }
+}
+
+/// A person whom an identity provider has authenticated.
+public struct ProviderPerson: Sendable {
+    /// Only these two identify the person (OpenID Connect Core, 5.7).
+    public var issuer, subject: String
+    public var email, name: String
+    /// Whether the provider says that the address is the person's.
+    public var isProved: Bool
+    public var groups: [String]
+
+    public init(issuer: String, subject: String, email: String, name: String, isProved: Bool, groups: [String] = []) {
+        (self.issuer, self.subject, self.email, self.name) = (issuer, subject, email, name)
+        (self.isProved, self.groups) = (isProved, groups)
     }
 
-    /// The account for an email address that an identity provider has verified. It is created at the first sign-in.
-    ///
-    /// An account registered earlier with a password may belong to a stranger who merely knew the address, so its
-    /// password and tokens are revoked.
-    public mutating func signIn(provedEmail email: String, name: String, admins: [String]) throws -> Account {
-        guard var account = try find(Account.self, try Self.normalized(email: email)) else {
-            let name = String(name.filter { !$0.isNewline }.prefix(100))
-            return try register(name: name.isEmpty ? email : name, email: email, passwordHash: nil, admins: admins)
+    fileprivate var identity: String { "\(issuer) \(subject)" }
+}
+
+/// What the portal's settings give to people who sign in through the identity provider.
+public struct SignInRules: Sendable {
+    /// The addresses and the groups of the platform's administrators.
+    public var admins, adminGroups: [String]
+    /// For how long after a sign-in the person's groups count.
+    public var groupDays: Int
+
+    public init(admins: [String] = [], adminGroups: [String] = [], groupDays: Int = 14) {
+        (self.admins, self.adminGroups, self.groupDays) = (admins, adminGroups, groupDays)
+    }
+}
+
+extension Draft {
+    /// The account of a person whom the identity provider has authenticated. It is created at the first sign-in.
+    public mutating func signIn(_ person: ProviderPerson, by rules: SignInRules) throws -> Account {
+        var account = try first(Account.self, matching: ["identity": person.identity]) ?? bind(person, by: rules)
+        account.passwordHash = nil
+        // Only this draft knows the invitations of an account that it has just made.
+        let held = changes.values.compactMap { $0 as? Invitation }
+        if person.isProved, Account.id(of: person.email).utf8.elementsEqual(account.email.utf8) {
+            account.provedAt = account.provedAt ?? now
+            if rules.admins.contains(where: { Account.id(of: $0).utf8.elementsEqual(account.email.utf8) }) {
+                (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
+            }
+            for invitation in try held + all(Invitation.self, where: "account", is: account.email) {
+                try accept(invitation, for: account)
+            }
         }
-        if account.passwordHash != nil {
+        return try setGroups(person.groups, of: account, by: rules)
+    }
+
+    /// The account with the person's address, or a new one, which from now on belongs to this person alone.
+    private mutating func bind(_ person: ProviderPerson, by rules: SignInRules) throws -> Account {
+        let name = String(person.name.unicodeScalars.filter { $0.value >= 32 && $0.value != 127 }.prefix(100))
+        var account =
+            try find(Account.self, Self.normalized(email: person.email))
+            ?? register(
+                name: name.allSatisfy(\.isWhitespace) ? String(person.email.prefix(100)) : name, email: person.email,
+                passwordHash: nil, admins: rules.admins + rules.adminGroups)
+        // An earlier version made accounts of the provider without noting whose they are.
+        if account.identity != nil || account.passwordHash != nil {
+            let isTaken = account.provedAt != nil && account.identity?.hasPrefix("\(person.issuer) ") == true
+            guard person.isProved, !isTaken else {
+                throw TenancyRefusal.forbidden(
+                    needs: "a platform administrator's help: another account has the address '\(account.email)'")
+            }
+            // The account may have belonged to a stranger who merely knew the address.
             for token in try all(AccessToken.self, where: "account", is: account.email) { delete(token) }
+            try deleteLinks(of: account.email, for: .password)
         }
-        let isAdmin = account.isPlatformAdmin || admins.contains { $0.lowercased() == account.email }
-        if account.passwordHash != nil || account.isPlatformAdmin != isAdmin {
-            (account.passwordHash, account.isPlatformAdmin) = (nil, isAdmin)
-            put(account)
-        }
+        account.identity = person.identity
         return account
     }
 }

@@ -16,6 +16,13 @@ public struct Account: Row {
     public var createdAt: Timestamp
     /// When the holder proved that the address is theirs; nil while it is only a claim.
     public var provedAt: Timestamp?
+    /// The issuer and `sub` by which an identity provider knows the holder, with a space between them.
+    public var identity: String?
+    /// The holder's groups at the last sign-in through the provider. They count until `groupsUntil`.
+    public var groups: [String]?
+    public var groupsUntil: Timestamp?
+    /// Whether the account is a platform administrator only through one of its groups.
+    public var isAdminByGroup: Bool?
     public var id: String { email }
 
     /// An address as people type it, trimmed and with its ASCII letters in lower case. Unicode's rules would turn
@@ -53,12 +60,12 @@ public struct AccessToken: Row {
 }
 
 extension Draft {
-    /// Creates an account. If `admins` is empty, the very first account becomes a platform administrator.
+    /// Creates an account, whose address is not proved yet.
     ///
     /// - Parameters:
-    ///   - passwordHash: nil if an identity provider has verified the email. With a password the email is unverified,
-    ///     so being listed in `admins` has no effect.
-    ///   - admins: Emails of the platform's administrators, as the portal's settings name them.
+    ///   - passwordHash: nil for an account of an identity provider.
+    ///   - admins: The addresses and groups that the portal's settings name as the platform's administrators. If there
+    ///     are none, the very first account becomes one.
     public mutating func register(
         name: String, email: String, passwordHash: String?, admins: [String]
     ) throws -> Account {
@@ -67,13 +74,31 @@ extension Draft {
         let name = try text(name, "name", countMax: 100, example: "Ann Lee")
         let isFirst = try admins.isEmpty && find(Milestone.self, Milestone.firstAccount) == nil
         let account = Account(
-            email: email, name: name, passwordHash: passwordHash,
-            isPlatformAdmin: isFirst || passwordHash == nil && admins.contains { $0.lowercased() == email },
-            createdAt: now)
+            email: email, name: name, passwordHash: passwordHash, isPlatformAdmin: isFirst, createdAt: now)
         if isFirst { put(Milestone(id: Milestone.firstAccount, reachedAt: now)) }
         put(account)
         try holdRoles(of: email)
         return account
+    }
+
+    /// Deletes an account with its tokens, links, roles and invitations. Its holder or a platform administrator may.
+    public mutating func deleteAccount(_ email: String, by caller: Account) throws {
+        // The caller is read again, so that two administrators cannot delete each other at the same time.
+        guard let caller = try find(Account.self, caller.email),
+            let account = try find(Account.self, Account.id(of: email)),
+            caller.isPlatformAdmin || caller.email == account.email
+        else { throw TenancyRefusal.notFound("account", name: email) }
+        guard !account.isPlatformAdmin || caller.email != account.email else {
+            throw TenancyRefusal.conflict("a platform administrator's account has to be deleted by another one")
+        }
+        for member in try all(Member.self, where: "account", is: account.email) {
+            try keepAdministrator(of: member.tenant, without: account.email)
+            delete(member)
+        }
+        for invitation in try all(Invitation.self, where: "account", is: account.email) { delete(invitation) }
+        for link in try all(OneTimeLink.self, where: "account", is: account.email) { delete(link) }
+        for token in try all(AccessToken.self, where: "account", is: account.email) { delete(token) }
+        delete(account)
     }
 
     public mutating func addToken(
@@ -88,9 +113,6 @@ extension Draft {
             label: try text(label, "label", countMax: 100, example: "ci", isOptional: true),
             use: use, secretHash: secretHash, createdAt: now, expiresAt: expiresAt)
         put(token)
-        for old in try all(AccessToken.self, where: "account", is: account.email) {
-            if let end = old.expiresAt, end <= now { delete(old) }
-        }
         return token
     }
 

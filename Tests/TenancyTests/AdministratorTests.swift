@@ -21,9 +21,9 @@ struct AdministratorTests {
         var rows = MemoryRows()
         let admins = ["Boss@example.com"]
         #expect(try !register("boss@example.com", in: &rows, admins: admins).isPlatformAdmin)
-        let proved = try rows.decide { try $0.signIn(provedEmail: "boss@example.com", name: "Boss", admins: admins) }
+        let proved = try rows.signIn("boss@example.com", by: SignInRules(admins: admins))
         #expect(proved.isPlatformAdmin && proved.passwordHash == nil)
-        let other = try rows.decide { try $0.signIn(provedEmail: "cat@example.com", name: "Cat", admins: admins) }
+        let other = try rows.signIn("cat@example.com", by: SignInRules(admins: admins))
         #expect(!other.isPlatformAdmin)
     }
 }

@@ -22,8 +22,11 @@ package struct NewAccount: APIBody {
 package struct AccountView: APIBody {
     package var email, name: String
     package var isPlatformAdmin, isDisabled: Bool
+    /// Whether the identity provider has confirmed the address.
+    package var isProved: Bool?
 
-    package init(email: String, name: String, isPlatformAdmin: Bool, isDisabled: Bool) {
+    package init(email: String, name: String, isPlatformAdmin: Bool, isDisabled: Bool, isProved: Bool? = nil) {
+        self.isProved = isProved
         self.email = email
         self.name = name
         self.isPlatformAdmin = isPlatformAdmin
@@ -31,7 +34,7 @@ package struct AccountView: APIBody {
     }
 
     package static let example = AccountView(
-        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false)
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false, isProved: true)
     package static let schemaName = "Account"
 }
 
@@ -84,6 +87,46 @@ package struct PasswordChange: APIBody {
 
     package static let example = PasswordChange(oldPassword: "correct horse battery", newPassword: "staple of the day")
     package static let rules: [String: JSONValue] = ["newPassword": ["minLength": 10, "maxLength": 1_000]]
+}
+
+/// A link that works once, and is shown once.
+package struct NewLink: APIBody {
+    /// For a browser.
+    package var url: String
+    /// The secret part of `url`, for the API.
+    package var code: String
+    package var expires: Moment
+
+    package init(url: String, code: String, expires: Moment) {
+        self.url = url
+        self.code = code
+        self.expires = expires
+    }
+
+    package static let example = NewLink(
+        url: "https://portal.example.com/invitation?code=x7KqfJ2b", code: "x7KqfJ2b", expires: .example)
+}
+
+package struct PasswordReset: APIBody {
+    package var code, newPassword: String
+
+    package init(code: String, newPassword: String) {
+        self.code = code
+        self.newPassword = newPassword
+    }
+
+    package static let example = PasswordReset(code: "x7KqfJ2b", newPassword: "staple of the day")
+    package static let rules = PasswordChange.rules
+}
+
+package struct InvitationCode: APIBody {
+    package var code: String
+
+    package init(code: String) {
+        self.code = code
+    }
+
+    package static let example = InvitationCode(code: "x7KqfJ2b")
 }
 
 package struct Login: APIBody {

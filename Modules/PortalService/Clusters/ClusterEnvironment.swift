@@ -23,7 +23,7 @@ package struct ClusterEnvironment: Sendable {
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool
-    private let clientTrust: String?
+    private let clientTrust: TrustFile?
 
     /// - Parameter dataDirectory: The portal's folder.
     package init(_ settings: EnvironmentSettings, dataDirectory: String) throws {
@@ -57,7 +57,7 @@ extension ClusterEnvironment {
             "bootstrap.servers": endpoint.servers, "security.protocol": endpoint.securityProtocol,
             "sasl.mechanism": SaslMechanism.scramSHA512.rawValue, "sasl.username": user,
         ]
-        if endpoint.securityProtocol == "SASL_SSL" { config["ssl.ca.pem"] = clientTrust }
+        if endpoint.securityProtocol == "SASL_SSL" { config["ssl.ca.pem"] = try clientTrust?.certificates() }
         return config
     }
 

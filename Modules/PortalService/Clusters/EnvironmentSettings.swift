@@ -10,8 +10,8 @@ public struct EnvironmentSettings: Sendable {
     public var bootstrap: String
     /// What the portal authenticates with.
     public var credentials: RPCCredentials
-    /// PEM of the authority that clients have to trust; nil where they need none.
-    public var clientTrust: String?
+    /// The authorities that clients have to trust; nil where they need none.
+    public var clientTrust: TrustFile?
 
     public init(name: String, bootstrap: String, credentials: RPCCredentials = RPCCredentials()) {
         self.name = name

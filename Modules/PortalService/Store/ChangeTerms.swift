@@ -58,7 +58,7 @@ package struct RequestKey: Sendable {
     private static let lifeMilliseconds: Int64 = 24 * 3_600_000
 
     private let id: String
-    private let account: String
+    private let account: Account
     private let fingerprint: String
 
     /// - Parameters:
@@ -66,13 +66,15 @@ package struct RequestKey: Sendable {
     ///   - request: The method, URI and body.
     package init(_ key: String, of account: Account, request: [UInt8]) {
         id = Secret.hash("\(account.email) \(key)")
-        self.account = account.email
+        self.account = account
         fingerprint = Secret.hash(request)
     }
 
     /// The stored result of the first attempt; nil if there was none, or if its result has another type.
     func answer<Answer>(_ type: Answer.Type, in rows: some Rows) throws -> Answer? {
-        guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: .now) else { return nil }
+        guard let done = try rows.find(KeyedRequest.self, id), !done.isOver(at: .now),
+            account.isMeant(by: done.account, at: done.createdAt)
+        else { return nil }
         guard done.fingerprint == fingerprint else { throw ReusedKey() }
         guard let text = done.answer else { return () as? Answer }
         guard done.answerType == "\(type)", let type = type as? any Decodable.Type else { return nil }
@@ -81,14 +83,17 @@ package struct RequestKey: Sendable {
 
     /// Stores the result of the decision. It contains no password, because passwords are generated afterwards.
     fileprivate func note<Answer>(_ answer: Answer, in draft: inout Draft<StoredRows>) throws {
-        for old in try draft.all(KeyedRequest.self, where: "account", is: account) where old.isOver(at: draft.now) {
-            draft.delete(old)
-        }
         let text = try (answer as? any Encodable).map { String(decoding: try $0.json(), as: UTF8.self) }
         draft.put(
             KeyedRequest(
-                id: id, account: account, fingerprint: fingerprint, answerType: "\(Answer.self)", answer: text,
+                id: id, account: account.email, fingerprint: fingerprint, answerType: "\(Answer.self)", answer: text,
                 createdAt: draft.now))
+    }
+
+    /// Deletes some of the keys whose time is up.
+    static func expire(in store: TenancyStore) async throws {
+        try await store.expire(
+            KeyedRequest.self, where: "createdAt", upTo: .now.advanced(byMilliseconds: -lifeMilliseconds))
     }
 
     /// What was decided on a request that has a key.

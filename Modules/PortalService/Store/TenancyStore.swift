@@ -2,6 +2,7 @@
 
 internal import FoundationEssentials
 package import Logging
+internal import OrderedCollections
 internal import PortalAPI
 package import Primitives
 package import Tables
@@ -35,12 +36,36 @@ package struct TenancyStore: Sendable {
         _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer
     ) async throws -> Answer {
         let decide = terms?.applied(to: decide) ?? decide
-        return try await table.change { rows in
+        let (answer, keys) = try await table.change { rows in
             var draft = Draft(StoredRows(rows: rows), at: .now)
             let answer = try decide(&draft)
-            return (try TableChange(draft.changes), answer)
+            return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
+        }
+        RequestTrail.note { $0.rows += keys }
+        return answer
+    }
+
+    /// Why the rows are stale or cannot be changed; nil if all is well.
+    package var trouble: String? { get async { await table.trouble } }
+
+    /// Deletes some of the rows of a type whose `member` is a time up to `limit`.
+    func expire<R: Row>(_ type: R.Type, where member: String, upTo limit: Timestamp) async throws {
+        let due: @Sendable (StoredRows) throws -> [R] = {
+            try $0.all(type, where: member, upTo: limit.rawValue, atMost: PortalWorker.batchCount)
+        }
+        guard try await !read(due).isEmpty else { return }
+        try await table.change { rows in
+            let keys = try due(StoredRows(rows: rows)).map { TableChange.Row(kind: R.kind, id: $0.id, document: nil) }
+            return (TableChange(keys), ())
         }
     }
+
+    fileprivate func probe() async throws { try await table.probe() }
+}
+
+extension Job {
+    /// A portal that is not ready gets no requests, so it has to find out by itself that it can store changes again.
+    package static let storeProbe = Job.repeating("probe", seconds: 1) { try await $0.store.probe() }
 }
 
 extension Timestamp {

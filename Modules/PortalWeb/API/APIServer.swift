@@ -46,6 +46,7 @@ struct APIServer: Sendable {
     private func answer(_ route: Route, _ request: Request, _ context: PortalContext) async throws -> Response {
         let caller = route.access == .anybody ? nil : try await caller(request)
         try uses.use(caller?.email ?? context.host, at: .now)
+        RequestTrail.note { $0.isDryRun = route.path.hasSuffix("/check") }
         let body = try await request.body.collect(upTo: .max)
         return try await route.answer(
             Call(request, body: Array(buffer: body), context, service: service, by: caller))

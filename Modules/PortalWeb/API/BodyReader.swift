@@ -34,6 +34,16 @@ struct BodyReader<Body: APIBody>: Sendable {
         } catch {
             throw Problem(.badRequest, "the body is not valid JSON: \(error)")
         }
+        if case .object(let members) = value {
+            AuditedRequests.note(
+                fields: members.map { member in
+                    switch member.value {
+                    case .string(let text): (member.name, text)
+                    case .boolean(let truth): (member.name, "\(truth)")
+                    default: (member.name, nil)
+                    }
+                })
+        }
         if let error = schema.validate(value).first { throw problem(error, value) }
         do {
             return try JSONDecoder().decode(Body.self, from: Data(bytes))

@@ -51,6 +51,8 @@ struct Call: Sendable {
 
     /// Numeric address of the client.
     var host: String { context.host }
+    /// Where the client reaches the portal.
+    var origin: String { context.origin }
 
     /// A service that refuses the edit if the row's version differs from the client's `If-Match`.
     func editing<R: Tenancy.Row>(_ type: R.Type, _ id: String) -> SelfService {

@@ -77,6 +77,10 @@ extension Problem {
                 .serviceUnavailable, "the schema registry cannot answer now: \(refusal)", headers: ["retry-after": "5"])
         case let trouble as TableError:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
+        case is UnusableTrustFile:
+            self.init(
+                .serviceUnavailable, "the portal cannot read the authorities that applications have to trust: \(error)",
+                headers: ["retry-after": "5"])
         case let trouble as UsageUnavailable:
             self.init(.serviceUnavailable, "\(trouble)", headers: ["retry-after": "5"])
         case let error as RPCError where error.isRetryable || error.code == .deadlineExceeded:

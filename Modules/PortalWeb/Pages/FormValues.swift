@@ -26,6 +26,11 @@ package struct FormValues: Sendable {
         set { values[name] = newValue }
     }
 
+    /// The fields that were not left empty, sorted by name.
+    var filledFields: [(name: String, value: String?)] {
+        values.keys.sorted().compactMap { name in filled(name).map { (name, $0) } }
+    }
+
     /// nil for a field that was left empty.
     func filled(_ name: String) -> String? {
         let value = self[name]

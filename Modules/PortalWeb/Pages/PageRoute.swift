@@ -3,6 +3,7 @@
 internal import HTTPTypes
 internal import Hummingbird
 internal import NIOCore
+internal import PortalService
 internal import Tenancy
 
 /// A page, or the target of a form.
@@ -18,7 +19,7 @@ struct PageRoute: Sendable {
                 return .redirect(to: PagePath.signIn.with("next", request.uri.string))
             }
             let values = FormValues(request.uri.query ?? "")
-            let visit = Visit(session: session, values: values, host: context.host, parameters: context.parameters)
+            let visit = Visit(session: session, values: values, context: context)
             return try await pages.response(show(visit), visit)
         }
     }
@@ -32,7 +33,9 @@ struct PageRoute: Sendable {
             let form = try await request.form()
             guard pages.identity.isGenuine(request, csrfToken: form["csrf"], in: session) else { throw StaleForm() }
             let values = form.merging(FormValues(request.uri.query ?? ""))
-            let visit = Visit(session: session, values: values, host: context.host, parameters: context.parameters)
+            AuditedRequests.note(fields: values.filledFields)
+            RequestTrail.note { $0.isDryRun = values.isPreview }
+            let visit = Visit(session: session, values: values, context: context)
             return try await pages.response(act(visit), visit)
         }
     }
@@ -51,10 +54,12 @@ struct Visit: Sendable {
     let session: Session
     /// The values of the submitted form and of the query.
     let values: FormValues
-    /// Numeric address of the client.
-    let host: String
-    fileprivate let parameters: Parameters
+    fileprivate let context: PortalContext
 
+    /// Numeric address of the client.
+    var host: String { context.host }
+    /// Where the browser reaches the portal.
+    var origin: String { context.origin }
     var account: Account { session.account }
     /// Whether the browser asks for a preview, which must change nothing.
     var isPreview: Bool { values.isPreview }
@@ -62,7 +67,7 @@ struct Visit: Sendable {
     var environment: String? { values.filled("environment") }
 
     /// The value of a path parameter.
-    func part(_ name: String) throws -> String { try parameters.require(name) }
+    func part(_ name: String) throws -> String { try context.parameters.require(name) }
 }
 
 enum PageAnswer: Sendable {
@@ -105,6 +110,7 @@ extension PortalPages {
         do {
             return try await act()
         } catch let refusal as TenancyRefusal {
+            RequestTrail.note { $0.refusal = refusal }
             var form = form
             form.note(refusal, subject: subject)
             return .page(PageView(form, at: place))

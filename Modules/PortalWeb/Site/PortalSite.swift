@@ -11,12 +11,13 @@ package struct PortalSite: Sendable {
     private let service: SelfService
     private let address: String?
     private let provider: IdentityProviderSettings?
+    private let proxies: TrustedProxies
 
     /// - Parameters:
     ///   - address: Where browsers reach the portal; nil if that is where it listens.
     ///   - provider: Where people can sign in without a password of the portal. It needs `address`.
-    package init(service: SelfService, address: String?, provider: IdentityProviderSettings?) {
-        (self.service, self.address, self.provider) = (service, address, provider)
+    package init(service: SelfService, address: String?, provider: IdentityProviderSettings?, proxies: TrustedProxies) {
+        (self.service, self.address, self.provider, self.proxies) = (service, address, provider, proxies)
     }
 
     package func listen(host: String, port: Int, tls: TLSContext?) async throws -> HTTPListener {
@@ -25,10 +26,14 @@ package struct PortalSite: Sendable {
             hasProvider: provider != nil)
         let router = Router(context: PortalContext.self, options: .autoGenerateHeadEndpoints)
         router.add(middleware: SecurityHeaders())
+        router.add(middleware: RequestEnds(proxies: proxies, address: address, usesTLS: tls != nil))
+        router.add(middleware: AuditedRequests(service: service))
         APIServer(service: service, identity: identity).add(to: router)
         PortalPages(service: service, identity: identity).add(to: router)
         if let provider, let address {
-            ProviderSignIn(identity: identity, provider: IdentityProvider(provider), address: address).add(to: router)
+            ProviderSignIn(
+                identity: identity, provider: IdentityProvider(provider, logger: service.logger), address: address
+            ).add(to: router)
         }
         var limits = HTTPLimits()
         limits.connectionCountMax = 2_000

@@ -8,7 +8,7 @@ import Transport
 
 struct PortalGroup: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "portal", abstract: "Gets tokens of the portal, where teams help themselves.",
+        commandName: "portal", abstract: "Manages accounts and tokens of the portal, where teams help themselves.",
         discussion: """
             Commands on tenants, applications and requests ask it, and so do plan, apply and export.
 
@@ -16,7 +16,10 @@ struct PortalGroup: ParsableCommand {
               myelin portal register http://127.0.0.1:8080 --email ann@example.com
               myelin portal login http://127.0.0.1:8080
             """,
-        subcommands: [PortalLogin.self, PortalRegister.self, PortalToken.self])
+        subcommands: [
+            PortalLogin.self, PortalRegister.self, PortalToken.self, PortalAccounts.self, PortalDeleteAccount.self,
+            PortalInvite.self, PortalAccept.self, PortalPasswordLink.self, PortalResetPassword.self, PortalRecover.self,
+        ])
 }
 
 /// The credentials that the user exchanges for a token.
@@ -50,12 +53,7 @@ struct PortalLoginOptions: ParsableArguments {
             throw Failure.usage(
                 "there is no terminal to ask for the email address", advice: ["Give it: --email ADDRESS"])
         }
-        if let passwordFile { return (email, try context.readSecret(from: passwordFile)) }
-        guard let password = try context.askSecret("Password") else {
-            throw Failure.usage(
-                "there is no terminal to ask for a password", advice: ["Name a file: --password-file FILE"])
-        }
-        return (email, password)
+        return (email, try context.password("Password", from: passwordFile))
     }
 }
 
@@ -166,6 +164,16 @@ extension PortalSession {
 }
 
 extension CommandEnvironment {
+    /// The password in a file, or else one that the user types.
+    func password(_ prompt: String, from file: String?) throws -> String {
+        if let file { return try readSecret(from: file) }
+        guard let password = try askSecret(prompt) else {
+            throw Failure.usage(
+                "there is no terminal to ask for a password", advice: ["Name a file: --password-file FILE"])
+        }
+        return password
+    }
+
     /// Prompts for a line; nil if the terminal is not interactive.
     fileprivate func ask(_ prompt: String) -> String? {
         guard terminal.isInteractive else { return nil }

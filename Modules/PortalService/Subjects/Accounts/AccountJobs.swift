@@ -4,13 +4,26 @@ internal import Primitives
 internal import Tenancy
 
 extension Job {
-    /// Deletes the tokens and sessions whose time is up.
+    /// Deletes the tokens, sessions, links and idempotency keys whose time is up.
     package static let tokenExpiry = Job.repeating("expiry", seconds: 1) { worker in
-        let tokens = try await worker.store.read {
+        try await worker.store.expire(AccessToken.self, where: "expiresAt", upTo: .now)
+        try await worker.store.expire(OneTimeLink.self, where: "expiresAt", upTo: .now)
+        try await RequestKey.expire(in: worker.store)
+    }
+
+    /// Ends the roles that groups gave to people who have not signed in for long. A provider names groups only at a
+    /// sign-in, so somebody who has left would otherwise keep them through a token.
+    package static let groupExpiry = Job.repeating("groups", seconds: 10) { worker in
+        let due = try await worker.store.read {
             try $0.all(
-                AccessToken.self, where: "expiresAt", upTo: Timestamp.now.rawValue, atMost: PortalWorker.batchCount)
+                Account.self, where: "groupsUntil", upTo: Timestamp.now.rawValue, atMost: PortalWorker.batchCount)
         }
-        guard !tokens.isEmpty else { return }
-        try await worker.store.change { draft in for token in tokens { draft.delete(token) } }
+        for email in due.map(\.email) {
+            try await worker.store.change { [rules = worker.service.signInRules] draft in
+                guard let account = try draft.find(Account.self, email), let end = account.groupsUntil, end <= draft.now
+                else { return }
+                try draft.setGroups([], of: account, by: rules)
+            }
+        }
     }
 }

@@ -2,6 +2,8 @@
 
 internal import FoundationEssentials
 internal import HTTPCalls
+package import Logging
+package import Tenancy
 internal import Text
 internal import TokenCheck
 internal import Transport
@@ -11,21 +13,19 @@ package actor IdentityProvider {
     /// The provider's metadata (OpenID Connect Discovery).
     struct Configuration: Decodable {
         let issuer, authorization_endpoint, token_endpoint, jwks_uri: String
-    }
-
-    /// The user whom the provider has authenticated.
-    package struct Person: Sendable {
-        package let email, name: String
+        let userinfo_endpoint: String?
     }
 
     private static let keysMilliseconds: Int64 = 3_600_000
 
     package nonisolated let settings: IdentityProviderSettings
     private let client: HTTPClient
+    private let logger: Logger
     private var known: (configuration: Configuration, tokens: TokenChecker)?
 
-    package init(_ settings: IdentityProviderSettings) {
+    package init(_ settings: IdentityProviderSettings, logger: Logger) {
         self.settings = settings
+        self.logger = logger
         client = HTTPClient(tls: settings.tls)
     }
 
@@ -40,27 +40,60 @@ package actor IdentityProvider {
     /// - Parameters:
     ///   - verifier: The PKCE verifier. It proves that the browser which began the sign-in also ends it.
     ///   - nonce: The value that the ID token must contain.
-    package func person(code: String, verifier: String, nonce: String, redirectURL: String) async throws -> Person {
-        let (configuration, tokens) = try await discover()
+    package func person(
+        code: String, verifier: String, nonce: String, redirectURL: String
+    ) async throws -> ProviderPerson {
+        let (configuration, checker) = try await discover()
+        let tokens = try await tokens(
+            at: configuration.token_endpoint,
+            for: [
+                ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", redirectURL),
+                ("code_verifier", verifier),
+            ])
+        do {
+            _ = try await checker.check(tokens.id_token, at: .now)
+        } catch {
+            throw SignInFault.refused("its ID token is not valid: \(error)")
+        }
+        var claims = try PersonClaims(checkedToken: tokens.id_token, groupsClaim: settings.groupsClaim)
+        guard claims.nonce == nonce else { throw SignInFault.refused("its ID token has another nonce") }
+        if claims.isIncomplete, let endpoint = configuration.userinfo_endpoint, let token = tokens.access_token {
+            do {
+                try claims.complete(by: await userInfo(at: endpoint, token))
+            } catch  where claims.email != nil {
+                logger.warning("the identity provider's UserInfo cannot be read, so groups may be missing: \(error)")
+            }
+        }
+        guard let email = claims.email, claims.isVerified != false else { throw SignInFault.noEmail }
+        return ProviderPerson(
+            issuer: configuration.issuer, subject: claims.subject, email: email, name: claims.name ?? email,
+            isProved: claims.isVerified ?? settings.trustsEmail, groups: claims.groups ?? [])
+    }
+
+    private func tokens(at endpoint: String, for grant: [(String, String)]) async throws -> TokenAnswer {
         var headers = ["content-type": "application/x-www-form-urlencoded", "accept": "application/json"]
+        var form = grant
+        // A client may name itself in one way only (RFC 6749, 2.3).
         if let secret = settings.clientSecret {
             let login = "\(settings.clientID.formEncoded):\(secret.formEncoded)"
             headers["authorization"] = "Basic \(Base64.encode(login.utf8))"
+        } else {
+            form.append(("client_id", settings.clientID))
         }
-        let form = [
-            ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", redirectURL),
-            ("client_id", settings.clientID), ("code_verifier", verifier),
-        ]
         let answer = try await client.send(
-            "POST", try location(configuration.token_endpoint), headers: headers, body: Array(form.formEncoded.utf8))
-        guard answer.status == 200 else { throw SignInFault.refused }
-        let token = try JSONDecoder().decode(TokenAnswer.self, from: Data(answer.body)).id_token
-        do { _ = try await tokens.check(token, at: .now) } catch { throw SignInFault.refused }
-        // The signature was verified above, so the claims can be trusted.
-        let claims = try IDClaims(token)
-        guard claims.nonce == nonce else { throw SignInFault.refused }
-        guard let email = claims.email, claims.email_verified != false else { throw SignInFault.noEmail }
-        return Person(email: email, name: claims.name ?? email)
+            "POST", try location(endpoint), headers: headers, body: Array(form.formEncoded.utf8))
+        guard answer.status == 200 else {
+            let refusal = try? JSONDecoder().decode(TokenRefusal.self, from: Data(answer.body))
+            throw SignInFault(error: refusal?.error ?? "status \(answer.status)", refusal?.error_description)
+        }
+        return try JSONDecoder().decode(TokenAnswer.self, from: Data(answer.body))
+    }
+
+    private func userInfo(at endpoint: String, _ token: String) async throws -> PersonClaims {
+        let answer = try await client.send(
+            "GET", try location(endpoint), headers: ["authorization": "Bearer \(token)", "accept": "application/json"])
+        guard answer.status == 200 else { throw HTTPClientFault.status(answer.status) }
+        return try PersonClaims(json: answer.body, groupsClaim: settings.groupsClaim)
     }
 
     private func discover() async throws -> (configuration: Configuration, tokens: TokenChecker) {
@@ -72,7 +105,8 @@ package actor IdentityProvider {
         let (client, keys) = (client, try location(configuration.jwks_uri))
         let tokens = TokenChecker(
             TokenRules(issuer: configuration.issuer, audiences: [settings.clientID]),
-            refreshMilliseconds: Self.keysMilliseconds, keys: { try await client.read(keys) }, report: { _ in })
+            refreshMilliseconds: Self.keysMilliseconds, keys: { try await client.read(keys) },
+            report: { [logger] in logger.warning("the identity provider's keys cannot be read: \($0)") })
         known = (configuration, tokens)
         return (configuration, tokens)
     }
@@ -83,31 +117,31 @@ package actor IdentityProvider {
     }
 }
 
-private struct TokenAnswer: Decodable { let id_token: String }
-
-/// The claims of an ID token. The caller must have verified its signature.
-private struct IDClaims: Decodable {
-    let nonce, email, name: String?
-    let email_verified: Bool?
-
-    init(_ token: String) throws {
-        let parts = token.split(separator: ".", omittingEmptySubsequences: false)
-        let payload = parts.count == 3 ? Base64.decode(String(parts[1])) : nil
-        self = try JSONDecoder().decode(Self.self, from: Data(payload ?? []))
-    }
+private struct TokenAnswer: Decodable {
+    let id_token: String
+    let access_token: String?
 }
+
+private struct TokenRefusal: Decodable { let error, error_description: String? }
 
 /// Why a sign-in through the provider failed.
 package enum SignInFault: Error, CustomStringConvertible {
     /// The provider did not vouch for this browser's sign-in.
-    case refused
+    case refused(_ cause: String)
     case noEmail
     case otherIssuer(String)
     case noTLS(String)
 
+    /// The provider's own refusal (RFC 6749, 4.1.2.1 and 5.2).
+    package init(error: String, _ description: String?) {
+        let words = [error, description].compactMap(\.self).joined(separator: ": ")
+        self = .refused(
+            String(words.unicodeScalars.prefix(300).map { (32..<127).contains($0.value) ? Character($0) : " " }))
+    }
+
     package var description: String {
         switch self {
-        case .refused: "the provider did not confirm the sign-in"
+        case .refused(let cause): "the provider did not confirm the sign-in (\(cause))"
         case .noEmail: "the provider names no confirmed email address: the scope 'email' has to be allowed"
         case .otherIssuer(let issuer):
             "the provider calls itself '\(issuer)': myelin.portal.oidc.issuer has to be the same"

@@ -12,6 +12,11 @@ public struct IdentityProviderSettings: Sendable {
     public var clientSecret: String?
     /// The authorities to trust for connections to the provider; nil to use the system's trust store.
     public var tls: TLSContext?
+    public var scopes = ["openid", "email", "profile"]
+    /// The claim that lists a person's groups.
+    public var groupsClaim = "groups"
+    /// Whether an address counts as proved when the provider does not say whether it is.
+    public var trustsEmail = false
 
     public init(issuer: String, clientID: String, clientSecret: String? = nil, tls: TLSContext? = nil) {
         self.issuer = issuer

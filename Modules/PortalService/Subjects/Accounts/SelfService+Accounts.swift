@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Cryptography
+internal import Logging
 package import Primitives
 package import Tenancy
 
@@ -14,12 +15,14 @@ extension SelfService {
         }
         try newcomers.use(host, at: .now)
         let hash = try await hash(password, "password")
-        return try await store.change { [admins] in
+        let account = try await store.change { [admins = signInRules.admins + signInRules.adminGroups] in
             try $0.register(name: name, email: email, passwordHash: hash, admins: admins)
         }
+        RequestTrail.note(account)
+        return account
     }
 
-    private func hash(_ password: String, _ field: String) async throws -> String {
+    func hash(_ password: String, _ field: String) async throws -> String {
         guard (Self.passwordLengthMin...1_000).contains(password.count) else {
             throw TenancyRefusal.invalid(
                 field: field, "has to have \(Self.passwordLengthMin) to 1000 characters", validValue: "")
@@ -31,7 +34,11 @@ extension SelfService {
     ///
     /// - Parameter host: Numeric address of the client. After some failures it has to wait.
     package func account(email: String, password: String, from host: String) async throws -> Account? {
-        let email = email.lowercased()
+        RequestTrail.note { ($0.isSignIn, $0.claimedEmail) = (true, Account.id(of: email)) }
+        return try await holder(of: Account.id(of: email), password: password, from: host)
+    }
+
+    private func holder(of email: String, password: String, from host: String) async throws -> Account? {
         let guesser = "\(email) \(host)"
         try guesses.check(guesser)
         for name in [email, host] { try failures.check(name) }
@@ -41,13 +48,19 @@ extension SelfService {
             for name in [email, host] { failures.count(name) }
             return nil
         }
+        RequestTrail.note(account)
         return account
     }
 
     /// The account of a user whom the identity provider authenticated. It is created at the first sign-in.
-    package func signIn(provedEmail email: String, name: String) async throws -> Account {
-        let account = try await store.change { [admins] in
-            try $0.signIn(provedEmail: email, name: name, admins: admins)
+    package func signIn(_ person: ProviderPerson) async throws -> Account {
+        RequestTrail.note { $0.claimedEmail = Account.id(of: person.email) }
+        let account = try await store.change { [signInRules] in try $0.signIn(person, by: signInRules) }
+        RequestTrail.note(account)
+        if !person.isProved, signInRules.admins.contains(where: { Account.id(of: $0) == account.email }) {
+            logger.warning(
+                "myelin.portal.admins names an address that the identity provider does not confirm: see myelin.portal.oidc.trust.email",
+                metadata: ["person": "\(account.email)"])
         }
         guard !account.isDisabled else { throw TenancyRefusal.forbidden(needs: "an account that is not shut out") }
         return account
@@ -60,7 +73,7 @@ extension SelfService {
     package func changePassword(
         of account: Account, from old: String, to new: String, keeping session: String?, host: String
     ) async throws -> Bool {
-        guard try await self.account(email: account.email, password: old, from: host) != nil else { return false }
+        guard try await holder(of: account.email, password: old, from: host) != nil else { return false }
         let hash = try await hash(new, "newPassword")
         try await store.change { try $0.changePassword(of: account, hash: hash, keeping: session) }
         return true
@@ -71,6 +84,19 @@ extension SelfService {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
         let found = try await store.read { try $0.page(Account.self, from: start, atMost: count + 1) }
         return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
+    }
+
+    /// One account. Only platform administrators may ask.
+    package func account(_ email: String, for admin: Account) async throws -> Account {
+        guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        guard let account = try await store.read({ try $0.find(Account.self, Account.id(of: email)) }) else {
+            throw TenancyRefusal.notFound("account", name: email)
+        }
+        return account
+    }
+
+    package func deleteAccount(_ email: String, by account: Account) async throws {
+        try await store.change { try $0.deleteAccount(email, by: account) }
     }
 
     package func editAccount(
@@ -103,7 +129,7 @@ extension SelfService {
     )? {
         let parts = token.split(separator: "_", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 3, parts[0] == "myelin" else { return nil }
-        return try await store.read { rows in
+        let holder: (token: AccessToken, account: Account)? = try await store.read { rows in
             guard let token = try rows.find(AccessToken.self, parts[1]), token.use == use,
                 token.expiresAt.map({ $0 > .now }) ?? true,
                 constantTimeEqual(token.secretHash.utf8, Secret.hash(parts[2]).utf8),
@@ -111,6 +137,8 @@ extension SelfService {
             else { return nil }
             return (token, account)
         }
+        if let holder { RequestTrail.note(holder.account) }
+        return holder
     }
 
     package func tokens(of account: Account) async throws -> [AccessToken] {

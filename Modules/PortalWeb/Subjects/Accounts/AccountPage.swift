@@ -20,6 +20,9 @@ struct AccountPage: PageContent {
     let newToken: FormField
     /// nil for an account that signs in through the identity provider.
     let password: ActionView?
+    let deletion: ActionView
+    /// nil unless the account is a platform administrator.
+    let accountsHref: PagePath?
     var problem: String?
     let signOutHref = PagePath.signOut
     let newTokenHref = PagePath.newToken
@@ -37,6 +40,10 @@ extension PortalPages {
             .post(.revokeToken(":token")) { visit in
                 try await service.revokeToken(try visit.part("token"), by: visit.account)
                 return .seeOther(.account, .removed)
+            },
+            .post(.deleteOwnAccount) { visit in
+                try await service.deleteAccount(visit.account.email, by: visit.account)
+                return .seeOther(.signIn)
             },
             .post(.changePassword) { visit in
                 do {
@@ -64,7 +71,9 @@ extension PortalPages {
                     tokenHref: .revokeToken($0.id), at: TimeText($0.createdAt),
                     until: $0.expiresAt.map(Words.date))
             }, newToken: .text("label", "What is it for?", FormValues(""), help: "For example ci.", isOptional: false),
-            password: visit.account.passwordHash == nil ? nil : passwordAction(visit.session), problem: problem)
+            password: visit.account.passwordHash == nil ? nil : passwordAction(visit.session),
+            deletion: .deletingAccount(csrf: visit.session.csrfToken, href: .deleteOwnAccount),
+            accountsHref: visit.account.isPlatformAdmin ? .accounts : nil, problem: problem)
         return .page(PageView(visit.account.name, at: .account, view))
     }
 

@@ -13,6 +13,20 @@ extension APIServer {
             Route(
                 .patch, "accounts/{account}", "Shut an account out, or make it an administrator", .platformAdmin,
                 use: editAccount),
+            Route(
+                .delete, "accounts/{account}", "Delete my account, or as a platform administrator another one",
+                .account, use: deleteAccount),
+            Route(
+                .post, "accounts/{account}/password-link", "Make a link that sets a forgotten password, once",
+                .platformAdmin, use: makePasswordLink),
+            Route(
+                .post, "password-resets", "Set a password with the code of such a link; ends the account's sessions",
+                .anybody, use: resetPassword),
+            Route(
+                .post, "tenants/{tenant}/members/{account}/invitation",
+                "Make a link by which a member proves the address to this tenant, once", .admin, use: makeInvitationLink
+            ),
+            Route(.post, "me/memberships", "Accept an invitation with the code of its link", .account, use: accept),
             Route(.post, "tokens", "Make a token for a program", .anybody, use: makeToken),
             Route(.get, "tokens", "My tokens", .account, query: .paging, use: tokens),
             Route(.delete, "tokens/{token}", "Revoke a token", .account, use: revokeToken),
@@ -57,6 +71,34 @@ extension APIServer {
         return Done()
     }
 
+    private func deleteAccount(_ call: Call) async throws -> Done {
+        try await service.deleteAccount(call.path("account"), by: call.account)
+        return Done()
+    }
+
+    // MARK: Links
+
+    private func makePasswordLink(_ call: Call) async throws -> Created<NewLink> {
+        let link = try await service.makePasswordLink(for: call.path("account"), by: call.account)
+        return Created(NewLink(link, to: .resetPassword, at: call.origin))
+    }
+
+    private func resetPassword(_ call: Call, _ reset: PasswordReset) async throws -> Done {
+        _ = try await service.resetPassword(code: reset.code, to: reset.newPassword)
+        return Done()
+    }
+
+    private func makeInvitationLink(_ call: Call) async throws -> Created<NewLink> {
+        let link = try await service.makeInvitationLink(
+            for: call.path("account"), to: call.path("tenant"), by: call.account)
+        return Created(NewLink(link, to: .invitation, at: call.origin))
+    }
+
+    private func accept(_ call: Call, _ link: InvitationCode) async throws -> Created<Membership> {
+        let invitation = try await call.service.acceptInvitation(code: link.code, by: call.account)
+        return Created(Membership(tenant: invitation.tenant, role: invitation.role))
+    }
+
     // MARK: Tokens
 
     private func makeToken(_ call: Call, _ login: Login) async throws -> Created<NewToken> {
@@ -85,7 +127,13 @@ extension AccountView {
     fileprivate init(_ account: Account) {
         self.init(
             email: account.email, name: account.name, isPlatformAdmin: account.isPlatformAdmin,
-            isDisabled: account.isDisabled)
+            isDisabled: account.isDisabled, isProved: account.provedAt != nil)
+    }
+}
+
+extension NewLink {
+    init(_ link: FreshLink, to page: PagePath, at origin: String) {
+        self.init(url: "\(origin)\(page.with("code", link.code))", code: link.code, expires: Moment(link.expiresAt))
     }
 }
 

@@ -19,7 +19,7 @@ struct Door: PageContent {
     var otherHref: PagePath
 }
 
-// Signing in and out, and registration.
+// Signing in and out, registration, and the way back in after a forgotten password.
 extension PortalPages {
     var doorPages: [PageRoute] {
         [
@@ -27,8 +27,12 @@ extension PortalPages {
                 try await show(signInDoor(FormValues(request.uri.query ?? "")), request)
             },
             .open(.post, .signIn, signIn),
-            .open(.get, .register) { request, _ in try await show(registrationDoor(FormValues("")), request) },
+            .open(.get, .register) { request, _ in
+                try await show(registrationDoor(FormValues(request.uri.query ?? "")), request)
+            },
             .open(.post, .register, register),
+            .open(.get, .resetPassword) { request, _ in try await show(passwordDoor(request), request) },
+            .open(.post, .resetPassword) { request, _ in try await resetPassword(request) },
             .open(.post, .signOut) { request, _ in try await signOut(request) },
         ]
     }
@@ -54,7 +58,8 @@ extension PortalPages {
             submit: "Sign in")
         return Door(
             form: form, next: Self.safe(values["next"]), hasProvider: identity.hasProvider, question: "New here?",
-            other: service.allowsRegistration ? "Make an account" : nil, otherHref: .register)
+            other: service.allowsRegistration ? "Make an account" : nil,
+            otherHref: PagePath.register.with("next", Self.safe(values["next"])))
     }
 
     private func registrationDoor(_ values: FormValues) -> Door {
@@ -73,7 +78,39 @@ extension PortalPages {
                 ])
             ],
             submit: "Make the account")
-        return Door(form: form, question: "You have one?", other: "Sign in", otherHref: .signIn)
+        let next = Self.safe(values["next"])
+        return Door(
+            form: form, next: next, question: "You have one?", other: "Sign in",
+            otherHref: PagePath.signIn.with("next", next))
+    }
+
+    private func passwordDoor(_ request: Request) async throws -> Door {
+        let code = FormValues(request.uri.query ?? "")["code"]
+        let account = try await service.account(ofPasswordLink: code)
+        let help = "For \(account.email). \(SelfService.passwordLengthMin) characters or more."
+        let form = FormView(
+            heading: "Set a new password", action: PagePath.resetPassword.with("code", code), csrf: "",
+            groups: [
+                .init(fields: [.password("newPassword", "New password", help: help, autocomplete: "new-password")])
+            ],
+            submit: "Set it")
+        return Door(form: form, otherHref: .signIn)
+    }
+
+    private func resetPassword(_ request: Request) async throws -> Response {
+        let values = try await request.form()
+        guard identity.isGenuine(request, csrfToken: values["csrf"]) else { throw StaleForm() }
+        do {
+            let code = FormValues(request.uri.query ?? "")["code"]
+            let account = try await service.resetPassword(code: code, to: values["newPassword"])
+            var response = Response.redirect(to: .home)
+            response.setCookie(try await identity.session(of: account))
+            return response
+        } catch let refusal as TenancyRefusal {
+            var door = try await passwordDoor(request)
+            door.form.note(refusal)
+            return try await show(door, request, status: .unprocessableContent)
+        }
     }
 
     @Sendable private func signIn(_ request: Request, _ context: PortalContext) async throws -> Response {
@@ -98,7 +135,7 @@ extension PortalPages {
         do {
             let account = try await service.register(
                 name: values["name"], email: values["email"], password: values["password"], from: context.host)
-            var response = Response.redirect(to: .home)
+            var response = Response.redirect(to: Self.safe(values["next"]) ?? "\(PagePath.home)")
             response.setCookie(try await identity.session(of: account))
             return response
         } catch let refusal as TenancyRefusal {

@@ -33,7 +33,7 @@ struct ProviderSignIn: Sendable {
         let url = try await asking {
             try await provider.authorizationURL([
                 ("response_type", "code"), ("client_id", provider.settings.clientID), ("redirect_uri", redirectURL),
-                ("scope", "openid email profile"), ("state", state), ("nonce", nonce),
+                ("scope", provider.settings.scopes.joined(separator: " ")), ("state", state), ("nonce", nonce),
                 ("code_challenge", String(challenge)), ("code_challenge_method", "S256"),
             ])
         }
@@ -44,16 +44,21 @@ struct ProviderSignIn: Sendable {
     }
 
     private func end(_ request: Request, _ context: PortalContext) async throws -> Response {
+        RequestTrail.note { $0.isSignIn = true }
         let remembered = request.cookies[cookieName]?.value.split(separator: ".").map(String.init) ?? []
         let query = request.uri.queryParameters
-        guard remembered.count == 3, let state = query["state"], let code = query["code"],
+        guard remembered.count == 3, let state = query["state"],
             constantTimeEqual(state.utf8, remembered[0].utf8)
         else { throw HTTPError(.badRequest, message: "the sign-in was broken off, or took too long: begin it again") }
         let person = try await asking {
-            try await provider.person(
+            let answer = FormValues(request.uri.query ?? "")
+            guard let code = query["code"] else {
+                throw SignInFault(error: answer.filled("error") ?? "no code", answer.filled("error_description"))
+            }
+            return try await provider.person(
                 code: String(code), verifier: remembered[2], nonce: remembered[1], redirectURL: redirectURL)
         }
-        let account = try await identity.service.signIn(provedEmail: person.email, name: person.name)
+        let account = try await identity.service.signIn(person)
         var response = Response.redirect(to: .home)
         response.setCookie(try await identity.session(of: account))
         response.setCookie(identity.cookie(cookieName, "", maxAge: 0))

@@ -22,6 +22,8 @@ struct TeamView: PageContent {
         let isRemovable: Bool
         /// Says that the address is invited or not proved, or who is in a group.
         var mark: String?
+        /// Where an administrator gets a link that proves the address; nil if none is needed.
+        var linkHref: PagePath?
     }
 
     struct Hook: Sendable {
@@ -163,7 +165,9 @@ extension PortalPages {
             members: members.map {
                 TeamView.Person(
                     email: $0.name, role: $0.role.name,
-                    isRemovable: role == .admin && $0.name != visit.account.email, mark: $0.mark)
+                    isRemovable: role == .admin && $0.name != visit.account.email, mark: $0.mark,
+                    linkHref: role == .admin && [.invited, .unproved].contains($0.standing)
+                        && $0.name != visit.account.email ? .invitationLink(team.name) : nil)
             })
         if role == .admin {
             var email = FormField.name(

@@ -16,7 +16,11 @@ extension TeamView {
             csrf: "CSRF", team: "payments", about: "Cost centre 4711.", topicsHref: .topics.with("team", "payments"),
             costsHref: .costs(of: "payments"), membersHref: .members(of: "payments"),
             webhooksHref: .webhooks(of: "payments"),
-            members: [Person(email: "bob@example.com", role: "developer", isRemovable: true, mark: "invited")],
+            members: [
+                Person(
+                    email: "bob@example.com", role: "developer", isRemovable: true, mark: "invited",
+                    linkHref: .invitationLink("payments"))
+            ],
             invitation: [.example],
             webhooks: Webhooks(
                 fresh: "whsec_x7Kq",

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Tenancy
+import Text
+
+struct PortalInvite: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "invite", abstract: "Prints a link by which somebody whom a tenant has named joins it.",
+        discussion: """
+            Name the person first, with myelin tenant members. The link works once, for seven days, and only for the \
+            account with that address.
+
+            EXAMPLES:
+              myelin portal invite payments bob@example.com
+            """)
+
+    @Argument(help: "Name of the tenant.", completion: .tenants)
+    var tenant: String
+
+    @Argument(help: "Email address of the member.")
+    var email: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let link: NewLink = try await portal.call(PortalCall(.post, "tenants", tenant, "members", email, "invitation"))
+        try context.show(link.sentence, as: outputOptions.output)
+    }
+}
+
+struct PortalAccept: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "accept", abstract: "Joins a tenant with the link of its invitation.",
+        discussion: """
+            EXAMPLES:
+              myelin portal accept 'https://portal.example.com/invitation?code=x7KqfJ2b'
+            """)
+
+    @Argument(help: "The link, or its code.")
+    var link: LinkArgument
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let joined: Membership = try await portal.call(
+            PortalCall(.post, "me", "memberships", body: InvitationCode(code: link.code)))
+        try context.show(
+            Sentence(
+                "joined \(joined.tenant) as \(joined.role.rawValue)",
+                ["tenant": .string(joined.tenant), "role": .string(joined.role.rawValue)]), as: outputOptions.output)
+    }
+}
+
+struct PortalPasswordLink: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "password-link", abstract: "Prints a link with which somebody sets a forgotten password.",
+        discussion: """
+            For the platform's administrators. The link works once, for a day.
+
+            EXAMPLES:
+              myelin portal password-link bob@example.com
+            """)
+
+    @Argument(help: "Email address of the account.")
+    var email: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let link: NewLink = try await portal.call(PortalCall(.post, "accounts", email, "password-link"))
+        try context.show(link.sentence, as: outputOptions.output)
+    }
+}
+
+struct PortalResetPassword: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "reset-password", abstract: "Sets a forgotten password with a link, and ends its sessions.",
+        discussion: """
+            EXAMPLES:
+              myelin portal reset-password 'https://portal.example.com/password?code=x7KqfJ2b'
+            """)
+
+    @Argument(help: "The link, or its code.")
+    var link: LinkArgument
+
+    @Option(
+        help: ArgumentHelp(
+            "File whose first line is the new password; - is standard input. Without it it is asked for.",
+            valueName: "file"), completion: .file())
+    var passwordFile: String?
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let reset = PasswordReset(
+            code: link.code, newPassword: try context.password("New password", from: passwordFile))
+        try await portal.perform(PortalCall(.post, "password-resets", body: reset))
+        try context.show(Sentence("changed the password", ["changed": .boolean(true)]), as: outputOptions.output)
+    }
+}
+
+/// A one-time link as people paste it: whole, or only its code.
+struct LinkArgument: ExpressibleByArgument {
+    let code: String
+
+    init(argument: String) {
+        code = String((argument.split(separator: "=").last ?? "").filter { $0.isLetter || $0.isNumber })
+    }
+}
+
+extension NewLink {
+    var sentence: Sentence {
+        Sentence(url, ["url": .string(url), "code": .string(code), "expires": .string(expires.text)])
+    }
+}

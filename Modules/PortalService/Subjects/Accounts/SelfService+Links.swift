@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import Tenancy
+
+/// A link that was just made. Its code cannot be shown again.
+package struct FreshLink: Sendable {
+    package let code: String
+    package let email: String
+    package let expiresAt: Timestamp
+}
+
+extension SelfService {
+    package func makePasswordLink(for email: String, by admin: Account) async throws -> FreshLink {
+        try await makeLink { try $0.makePasswordLink(code: $1, for: email, by: admin) }
+    }
+
+    package func makeInvitationLink(for email: String, to tenant: String, by admin: Account) async throws -> FreshLink {
+        try await makeLink { try $0.makeInvitationLink(code: $1, for: email, to: tenant, by: admin) }
+    }
+
+    private func makeLink(
+        _ decide: @escaping @Sendable (inout Draft<StoredRows>, _ code: String) throws -> OneTimeLink
+    ) async throws -> FreshLink {
+        let code = Secret.random(count: 40)
+        let link = try await store.change { try decide(&$0, code) }
+        return FreshLink(code: code, email: link.account, expiresAt: link.expiresAt)
+    }
+
+    /// The account whose password a link sets.
+    package func account(ofPasswordLink code: String) async throws -> Account {
+        try await store.read { try $0.passwordLink(code, at: .now).account }
+    }
+
+    package func resetPassword(code: String, to password: String) async throws -> Account {
+        // The link is checked first, so that strangers cannot keep the portal busy with hashes.
+        RequestTrail.note(try await account(ofPasswordLink: code))
+        let hash = try await hash(password, "newPassword")
+        return try await store.change { try $0.resetPassword(code: code, hash: hash) }
+    }
+
+    package func invitation(code: String, for account: Account) async throws -> Invitation {
+        try await store.read { try $0.invitation(code, for: account, at: .now) }
+    }
+
+    package func acceptInvitation(code: String, by account: Account) async throws -> Invitation {
+        try await store.change { try $0.acceptInvitation(code: code, by: account) }
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+internal import Text
+internal import Transport
+
+/// Writes every change, sign-in and refusal to the audit log before it is answered, whatever its route or form.
+struct AuditedRequests: RouterMiddleware {
+    typealias Context = PortalContext
+
+    private static let resourceCountMax = 20
+    private static let textLengthMax = 200
+    /// Rows that only the portal itself can make sense of.
+    private static let unnamedKinds: Set = ["keyed", "link", "message", "milestone", "tenure"]
+    /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
+    private static let shownFields: Set = [
+        "application", "classification", "environment", "isDisabled", "isPlatformAdmin", "name", "operation", "plan",
+        "role", "team", "tenant",
+    ]
+
+    let service: SelfService
+
+    /// Notes the fields of a request's body; nil stands for a value that is neither text nor a truth value.
+    static func note(fields: [(name: String, value: String?)]) {
+        let texts = fields.filter { $0.name != "csrf" }.prefix(resourceCountMax).map { name, value in
+            guard let value, shownFields.contains(name) else { return short(name) }
+            return "\(name)=\(short(value))"
+        }
+        RequestTrail.note { $0.fields = texts }
+    }
+
+    func handle(
+        _ request: Request, context: PortalContext, next: (Request, PortalContext) async throws -> Response
+    ) async throws -> Response {
+        let (result, facts) = await RequestTrail.following { try await next(request, context) }
+        let status = (try? result.get().status.code) ?? 500
+        if let route = context.endpointPath, route.hasPrefix("/"), let outcome = outcome(of: request, status, facts) {
+            let call = "\(request.method.rawValue) \(route)"
+            var action = PortalAction(host: context.host, action: facts.isSignIn ? "Login" : call, outcome: outcome)
+            // People type their password into the field for the address, too.
+            action.person =
+                facts.account?.email ?? facts.claimedEmail.flatMap { $0.contains("@") ? Self.short($0) : nil } ?? ""
+            action.personID = facts.account.map { "\($0.email)/\($0.createdAt.rawValue)" } ?? ""
+            action.resources = resources(context.parameters, facts.rows)
+            let environment = request.uri.queryParameters["environment"].map { "environment=\(Self.short($0))" }
+            action.detail =
+                ([facts.isSignIn ? call : nil, "status \(status)", environment].compactMap(\.self) + facts.fields)
+                .joined(separator: ", ")
+            await service.auditLog.write(action)
+        }
+        return try result.get()
+    }
+
+    /// nil for a request that is not recorded, because it only reads and was let in.
+    private func outcome(of request: Request, _ status: Int, _ facts: RequestTrail.Facts) -> PortalAction.Outcome? {
+        if facts.isSignIn { return status < 400 ? .done : .failed }
+        if [401, 403, 429].contains(status) { return .denied }
+        if [.get, .head].contains(request.method) { return nil }
+        if case .forbidden? = facts.refusal { return .denied }
+        if status >= 400 { return facts.isDryRun ? nil : .failed }
+        if !facts.rows.isEmpty { return facts.refusal == nil ? .done : .failed }
+        if request.uri.path.hasPrefix("/api/") { return facts.isDryRun ? nil : .done }
+        // A form that has done its work leads to another page. Otherwise it is shown again, or asks for a sign-in.
+        if status >= 300 { return facts.account == nil ? .denied : .done }
+        return facts.isDryRun ? nil : .failed
+    }
+
+    /// What the path names, and the rows that were changed, without the name of the audit log's own cluster.
+    private func resources(_ parameters: Parameters, _ rows: [RowKey]) -> [String] {
+        let named = parameters.map { "\($0.key):\(Self.short(String($0.value).percentDecoded ?? String($0.value)))" }
+        let own = "\(service.environments[0].name)/"
+        let changed = rows.filter { !Self.unnamedKinds.contains($0.kind) }.map { row in
+            "\(row.kind):\(Self.short(row.id.dropFirst(row.id.hasPrefix(own) ? own.count : 0)))"
+        }
+        var seen: Set<String> = []
+        return Array((named + changed).filter { seen.insert($0).inserted }.prefix(Self.resourceCountMax))
+    }
+
+    private static func short(_ text: some StringProtocol) -> String {
+        String(String.UnicodeScalarView(text.unicodeScalars.prefix(textLengthMax)))
+    }
+}

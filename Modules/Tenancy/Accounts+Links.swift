@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Cryptography
+public import Primitives
+internal import Text
+
+/// A link that works once. Its address has a random code, of which only the hash is stored.
+public struct OneTimeLink: Row {
+    public static let kind = "link"
+
+    public enum Purpose: Codable, Hashable, Sendable {
+        /// Sets the account's password.
+        case password
+        /// Proves the address to one tenant. Anybody can found a tenant, so its word counts nowhere else.
+        case invitation(tenant: String)
+
+        fileprivate var lifeMilliseconds: Int64 { (self == .password ? 24 : 7 * 24) * 3_600_000 }
+    }
+
+    /// SHA-256 of the code, in hexadecimal digits.
+    public var id: String
+    /// The address that it is for.
+    public var account: String
+    public var purpose: Purpose
+    /// Whether it also makes the account an enabled platform administrator. Only the cluster's operator sets it.
+    public var appoints: Bool?
+    public var expiresAt: Timestamp
+
+    public init(code: String, for email: String, _ purpose: Purpose, at now: Timestamp) {
+        (id, account, self.purpose) = (Self.id(of: code), Account.id(of: email), purpose)
+        expiresAt = now.advanced(byMilliseconds: purpose.lifeMilliseconds)
+    }
+
+    fileprivate static func id(of code: String) -> String { HashFunction.sha256.hash(Array(code.utf8)).hexadecimal }
+}
+
+extension Rows {
+    /// The password link with this code, if it still works, and its account.
+    public func passwordLink(_ code: String, at now: Timestamp) throws -> (link: OneTimeLink, account: Account) {
+        guard let link = try link(code, at: now), link.purpose == .password,
+            let account = try find(Account.self, link.account)
+        else { throw TenancyRefusal.deadLink }
+        return (link, account)
+    }
+
+    /// What the invitation link with this code gives to an account.
+    public func invitation(_ code: String, for account: Account, at now: Timestamp) throws -> Invitation {
+        guard let link = try link(code, at: now), case .invitation(let tenant) = link.purpose,
+            let role = try namedRole(of: link.account, in: tenant)
+        else { throw TenancyRefusal.deadLink }
+        guard link.account.utf8.elementsEqual(account.email.utf8) else {
+            throw TenancyRefusal.conflict("this invitation is for '\(link.account)': sign in with that address")
+        }
+        return Invitation(tenant: tenant, account: link.account, role: role)
+    }
+
+    private func link(_ code: String, at now: Timestamp) throws -> OneTimeLink? {
+        try find(OneTimeLink.self, OneTimeLink.id(of: code)).flatMap { $0.expiresAt > now ? $0 : nil }
+    }
+
+    fileprivate func namedRole(of email: String, in tenant: String) throws -> TenantRole? {
+        let id = Member.id(tenant, email)
+        return try find(Invitation.self, id)?.role ?? find(Member.self, id)?.ownRole
+    }
+}
+
+extension TenancyRefusal {
+    fileprivate static let deadLink = conflict("this link is used up, too old or incomplete: ask for a new one")
+}
+
+extension Draft {
+    /// Makes the link with which a person who has forgotten the password sets a new one.
+    public mutating func makePasswordLink(code: String, for email: String, by admin: Account) throws -> OneTimeLink {
+        guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        guard try find(Account.self, Account.id(of: email)) != nil else {
+            throw TenancyRefusal.notFound("account", name: email)
+        }
+        return try replaceLinks(by: OneTimeLink(code: code, for: email, .password, at: now))
+    }
+
+    /// Uses a password link up, and ends the account's sessions.
+    public mutating func resetPassword(code: String, hash: String) throws -> Account {
+        var (link, account) = try passwordLink(code, at: now)
+        if link.appoints == true {
+            (account.isPlatformAdmin, account.isAdminByGroup, account.isDisabled) = (true, nil, false)
+            put(account)
+        }
+        try changePassword(of: account, hash: hash, keeping: nil)
+        return account
+    }
+
+    /// Makes the link that a tenant's administrator passes on to somebody whom the tenant has named.
+    public mutating func makeInvitationLink(
+        code: String, for email: String, to tenant: String, by admin: Account
+    ) throws -> OneTimeLink {
+        try self.tenant(tenant, for: admin, as: .admin)
+        guard try namedRole(of: Account.id(of: email), in: tenant) != nil else {
+            throw TenancyRefusal.notFound("member", name: email)
+        }
+        return try replaceLinks(by: OneTimeLink(code: code, for: email, .invitation(tenant: tenant), at: now))
+    }
+
+    /// Uses an invitation link up, and gives the account its role.
+    public mutating func acceptInvitation(code: String, by account: Account) throws -> Invitation {
+        let invitation = try invitation(code, for: account, at: now)
+        try accept(invitation, for: account, isVouchedFor: true)
+        return invitation
+    }
+
+    mutating func deleteLinks(of email: String, for purpose: OneTimeLink.Purpose) throws {
+        for link in try all(OneTimeLink.self, where: "account", is: email) where link.purpose == purpose {
+            delete(link)
+        }
+    }
+
+    private mutating func replaceLinks(by link: OneTimeLink) throws -> OneTimeLink {
+        try deleteLinks(of: link.account, for: link.purpose)
+        put(link)
+        return link
+    }
+}

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+extension MemoryRows {
+    /// A sign-in through the identity provider, whose `sub` is the address unless the test names another.
+    @discardableResult
+    mutating func signIn(
+        _ email: String, sub: String? = nil, issuer: String = "https://login.example", isProved: Bool = true,
+        groups: [String] = [], by rules: SignInRules = SignInRules(admins: ["boss@example.com"])
+    ) throws -> Account {
+        let person = ProviderPerson(
+            issuer: issuer, subject: sub ?? email, email: email, name: "Somebody", isProved: isProved, groups: groups)
+        return try decide { try $0.signIn(person, by: rules) }
+    }
+}
+
+@Suite("who a person is")
+struct PersonTests {
+    private static let bob = "bob@example.com"
+    private var rows = MemoryRows()
+    private let boss, ann: Account
+
+    /// A platform administrator, and Ann, who administers the tenants `pay` and `web`.
+    init() throws {
+        boss = try rows.signIn("boss@example.com")
+        let ann = try rows.signIn("ann@example.com")
+        for name in ["pay", "web"] { _ = try rows.decide { try $0.createTenant(name, by: ann) } }
+        self.ann = ann
+    }
+
+    private mutating func register(_ email: String = bob, at now: Int64 = 1_000) throws -> Account {
+        try rows.decide(at: now) { try $0.register(name: "Bob", email: email, passwordHash: "old", admins: ["boss"]) }
+    }
+
+    private mutating func name(_ member: String = bob, _ role: TenantRole?, in tenant: String = "pay") throws {
+        try rows.decide { [ann] in try $0.setRole(role, of: member, in: tenant, by: ann) }
+    }
+
+    private mutating func addToken(_ id: String, _ use: AccessToken.Use, for account: Account) throws {
+        _ = try rows.decide {
+            try $0.addToken(id: id, secretHash: "", for: account, label: "", use: use, expiresAt: nil)
+        }
+    }
+
+    private func entry(_ name: String = bob) throws -> RosterEntry? {
+        try rows.roster(of: "pay").first { $0.name == name }
+    }
+
+    // MARK: The identity provider
+
+    @Test("an account stays with its sub, whatever address the provider names")
+    mutating func boundToSub() throws {
+        #expect(try rows.signIn("new@example.com", sub: ann.email).email == ann.email)
+        for isProved in [true, false] {
+            #expect(throws: TenancyRefusal.self) { try rows.signIn(boss.email, sub: "other", isProved: isProved) }
+        }
+        // The operator has moved the portal to another provider.
+        #expect(try rows.signIn(boss.email, sub: "other", issuer: "https://next.example").isPlatformAdmin)
+    }
+
+    @Test("an account of the provider that an earlier version made is bound at its next sign-in, and keeps its tokens")
+    mutating func earlierAccount() throws {
+        let bob = try rows.decide { try $0.register(name: "Bob", email: Self.bob, passwordHash: nil, admins: ["boss"]) }
+        try addToken("ci", .api, for: bob)
+        try rows.signIn(bob.email, sub: "7", isProved: false)
+        #expect(try rows.find(AccessToken.self, "ci") != nil)
+        #expect(throws: TenancyRefusal.self) { try rows.signIn(bob.email, sub: "8", isProved: false) }
+    }
+
+    @Test("an address that the provider does not confirm opens no account, no invitation and no appointment")
+    mutating func unconfirmed() throws {
+        _ = try register("cat@example.com")
+        #expect(throws: TenancyRefusal.self) { try rows.signIn("cat@example.com", isProved: false) }
+        try name(Self.bob, .admin)
+        let claimed = try rows.signIn(Self.bob, sub: "eve", isProved: false, by: SignInRules(admins: [Self.bob]))
+        #expect(try rows.role(of: claimed, in: "pay") == nil)
+        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .admin)
+        #expect(throws: TenancyRefusal.self) { try rows.signIn(Self.bob, sub: "eve", isProved: false) }
+    }
+
+    @Test("only ASCII letters of an address are lowered")
+    func kelvin() {
+        #expect(Account.id(of: " Kim@Example.COM\r\n") == "kim@example.com")
+        #expect(Array(Account.id(of: "\u{212A}im@x").utf8) == Array("\u{212A}im@x".utf8))
+    }
+
+    // MARK: Invitations
+
+    @Test("a role for an address without an account waits for a proof", arguments: [false, true])
+    mutating func waits(isOfEarlierVersion: Bool) throws {
+        try name(Self.bob, .admin)
+        if isOfEarlierVersion { try storeInvitationAsMember() }
+        #expect(try entry()?.standing == .invited)
+        let stranger = try register()
+        try name(Self.bob, .developer)
+        #expect(try rows.role(of: stranger, in: "pay") == nil && entry()?.standing == .invited)
+        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .developer && entry()?.standing == .proved)
+    }
+
+    @Test("a member that an earlier version stored without an account gets the role at a proved sign-in")
+    mutating func earlierMember() throws {
+        try name(Self.bob, .admin)
+        try storeInvitationAsMember()
+        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .admin)
+        #expect(try rows.roster(of: "pay").map(\.standing) == [.proved, .proved])
+    }
+
+    private mutating func storeInvitationAsMember() throws {
+        try rows.decide { draft in
+            draft.delete(try #require(try draft.find(Invitation.self, "pay/\(Self.bob)")))
+            var member = try #require(try draft.find(Member.self, "pay/ann@example.com"))
+            member.account = Self.bob
+            draft.put(member)
+        }
+    }
+
+    @Test("an account that exists gets a role at once, marked as unproved")
+    mutating func existing() throws {
+        let bob = try register()
+        try name(Self.bob, .viewer)
+        #expect(try rows.role(of: bob, in: "pay") == .viewer && entry()?.standing == .unproved)
+    }
+
+    @Test("an invitation link works once, in time, for its address, and in its own tenant alone")
+    mutating func invitationLink() throws {
+        for tenant in ["pay", "web"] { try name(Self.bob, .developer, in: tenant) }
+        let link = try rows.decide { [ann] in try $0.makeInvitationLink(code: "c", for: Self.bob, to: "pay", by: ann) }
+        let (bob, cat) = (try register(), try register("cat@example.com"))
+        for (account, now) in [(cat, 1_000), (bob, link.expiresAt.rawValue)] {
+            #expect(throws: TenancyRefusal.self) {
+                try rows.decide(at: now) { try $0.acceptInvitation(code: "c", by: account) }
+            }
+        }
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.resetPassword(code: "c", hash: "new") } }
+        _ = try rows.decide { try $0.acceptInvitation(code: "c", by: bob) }
+        #expect(try rows.role(of: bob, in: "pay") == .developer && entry()?.standing == .proved)
+        #expect(try rows.role(of: bob, in: "web") == nil)
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.acceptInvitation(code: "c", by: bob) } }
+    }
+
+    @Test("a link ends with its invitation, also if the address is invited again")
+    mutating func withdrawn() throws {
+        try name(Self.bob, .viewer)
+        _ = try rows.decide { [ann] in try $0.makeInvitationLink(code: "c", for: Self.bob, to: "pay", by: ann) }
+        try name(Self.bob, nil)
+        try name(Self.bob, .admin)
+        let bob = try register()
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.acceptInvitation(code: "c", by: bob) } }
+        // An invitation is no administrator yet.
+        #expect(throws: TenancyRefusal.self) { try name(ann.email, nil) }
+    }
+
+    // MARK: Groups
+
+    @Test("a group raises a role for as long as the provider names it, and the tenant does")
+    mutating func groups() throws {
+        try name("group:Payments", .developer)
+        let bob = try rows.signIn(Self.bob, groups: ["other", "PAYMENTS"])
+        #expect(try rows.role(of: bob, in: "pay") == .developer && rows.role(of: bob, in: "web") == nil)
+        #expect(try entry() == nil && entry("group:payments")?.accounts == [Self.bob])
+        #expect(throws: TenancyRefusal.self) { try name(Self.bob, nil) }
+        try name(Self.bob, .viewer)
+        #expect(try rows.role(of: bob, in: "pay") == .developer && entry()?.role == .viewer)
+        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .viewer)
+        try rows.signIn(Self.bob, groups: ["payments"])
+        try name(Self.bob, nil)
+        #expect(try rows.role(of: bob, in: "pay") == .developer)
+        try name("group:payments", nil)
+        #expect(try rows.role(of: bob, in: "pay") == nil)
+    }
+
+    @Test("a group appoints platform administrators, and ends only the appointments that it made")
+    mutating func adminGroups() throws {
+        let rules = SignInRules(adminGroups: ["Platform"], groupDays: 1)
+        let bob = try rows.signIn(Self.bob, groups: ["platform"], by: rules)
+        #expect(bob.isPlatformAdmin && bob.groupsUntil == Timestamp(1_000 + 86_400_000))
+        #expect(try !rows.signIn(Self.bob, by: rules).isPlatformAdmin)
+        try rows.signIn(boss.email, groups: ["platform"], by: rules)
+        #expect(try rows.signIn(boss.email, by: rules).isPlatformAdmin)
+    }
+
+    // MARK: The way back in, and out
+
+    @Test("only the newest password link works, once, and it ends the sessions")
+    mutating func passwordLink() throws {
+        let bob = try register()
+        try addToken("browser", .session, for: bob)
+        try addToken("ci", .api, for: bob)
+        #expect(throws: TenancyRefusal.self) {
+            try rows.decide { [ann] in try $0.makePasswordLink(code: "c", for: Self.bob, by: ann) }
+        }
+        for code in ["first", "second"] {
+            _ = try rows.decide { [boss] in try $0.makePasswordLink(code: code, for: "Bob@example.com", by: boss) }
+        }
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.resetPassword(code: "first", hash: "new") } }
+        _ = try rows.decide { try $0.resetPassword(code: "second", hash: "new") }
+        #expect(try rows.find(Account.self, Self.bob)?.passwordHash == "new")
+        #expect(try rows.all(AccessToken.self, where: "account", is: Self.bob).map(\.id) == ["ci"])
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.resetPassword(code: "second", hash: "x") } }
+    }
+
+    @Test("the next account of a deleted one's address inherits nothing")
+    mutating func deletion() throws {
+        try name(Self.bob, .viewer, in: "web")
+        let bob = try register()
+        try name(Self.bob, .developer)
+        try addToken("ci", .api, for: bob)
+        _ = try rows.decide { [boss] in try $0.makePasswordLink(code: "c", for: Self.bob, by: boss) }
+        #expect(throws: TenancyRefusal.self) { try rows.decide { [ann] in try $0.deleteAccount(Self.bob, by: ann) } }
+        try rows.decide { try $0.deleteAccount(Self.bob, by: bob) }
+        let next = try register(at: 2_000)
+        #expect(try rows.roster(of: "pay").count == 1 && rows.roster(of: "web").count == 1)
+        #expect(try rows.find(AccessToken.self, "ci") == nil && !next.isMeant(by: Self.bob, at: Timestamp(1_500)))
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.resetPassword(code: "c", hash: "new") } }
+    }
+
+    @Test("the last administrator of a tenant or of the platform is not deleted")
+    mutating func lastAdministrator() throws {
+        for email in [ann.email, boss.email] {
+            #expect(throws: TenancyRefusal.self) { try rows.decide { [boss] in try $0.deleteAccount(email, by: boss) } }
+        }
+    }
+
+    @Test("combining marks count against the length of a text")
+    mutating func combiningMarks() throws {
+        let name = "a" + String(repeating: "\u{301}", count: 30_000)
+        #expect(throws: TenancyRefusal.self) {
+            try rows.decide { try $0.register(name: name, email: Self.bob, passwordHash: "x", admins: []) }
+        }
+    }
+}
