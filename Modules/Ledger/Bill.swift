@@ -54,6 +54,7 @@ public struct Tariff: Sendable {
     public let isClosed: Bool
     /// What the month's closing has noted about incomplete usage.
     public let warnings: [String]
+    let focusEdition: FocusEdition
 }
 
 extension Rows {
@@ -62,7 +63,8 @@ extension Rows {
         return Tariff(
             month: month, currency: closing?.currency ?? books.currency, mode: closing?.mode ?? books.mode,
             prices: try prices(in: month, of: books), isBooked: books.firstMonth <= month && month <= Day(now).month,
-            isClosed: closing?.closedAt != nil || month < books.firstMonth, warnings: closing?.warnings ?? [])
+            isClosed: closing?.closedAt != nil || month < books.firstMonth, warnings: closing?.warnings ?? [],
+            focusEdition: closing?.closedAt != nil && closing?.focusEdition == nil ? .first : .second)
     }
 
     /// Prices a payer's readings.

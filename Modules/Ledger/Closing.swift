@@ -19,6 +19,8 @@ public struct Closing: Row {
     var leasedUntil: Timestamp
     var warnings: [String] = []
     public var closedAt: Timestamp?
+    /// The `FocusEdition` of the month's exports. Nil for a month that was closed before there were editions.
+    var focusEdition: Int?
     public var id: String { "\(month)" }
 }
 
@@ -58,7 +60,7 @@ public struct StatementPart: Row {
 
 extension Month {
     /// When the month's usage can no longer change: at the end of the next month's first day.
-    public var finalAt: Timestamp { days.upperBound.end.advanced(byMilliseconds: UsageTally.delayMillisecondsMax) }
+    public var finalAt: Timestamp { days.upperBound.finalAt }
 }
 
 extension Rows {
@@ -136,7 +138,15 @@ extension Draft {
         guard billed == metered else {
             throw TenancyRefusal.conflict("a topic changed its owner meanwhile, so the closing begins again")
         }
-        (closing.closedAt, closing.warnings) = (now, warnings)
+        (closing.closedAt, closing.warnings, closing.focusEdition) = (now, warnings, FocusEdition.second.rawValue)
+        put(closing)
+    }
+
+    /// Makes a closing that is under way begin again, because the statements that it has stored are out of date.
+    mutating func interruptClosing() throws {
+        let month = try books(at: now).firstOpenMonth.advanced(by: -1)
+        guard var closing = try find(Closing.self, "\(month)"), closing.closedAt == nil else { return }
+        (closing.attempt, closing.leasedUntil) = ("", now)
         put(closing)
     }
 

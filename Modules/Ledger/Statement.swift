@@ -77,6 +77,18 @@ public struct Statement: Hashable, Sendable {
         self.init(bill, items: items)
     }
 
+    /// The parts of the items that `flows` have caused, for flows that are some of those that the bill has priced.
+    public func items(causedBy flows: [TenantFlow]) -> [Item] {
+        let caused = Dictionary(Statement(bill, of: flows).items.map { ($0.key, $0.quantity) }) { $1 }
+        return items.compactMap { item in
+            guard let quantity = caused[item.key].map({ min($0, item.quantity) }) else { return nil }
+            var part = item
+            part.quantity = quantity
+            part.amount = Int64((Int128(item.amount) * Int128(quantity)).divided(roundingBy: Int128(item.quantity)))
+            return part
+        }
+    }
+
     public var lines: [Line] {
         items.map { Line(kind: $0.meter == .reuse ? .credit : .usage, item: $0, amount: $0.amount) }
             + (bill.shortfall > 0 ? [Line(kind: .minimum, amount: bill.shortfall)] : [])
@@ -97,6 +109,7 @@ public struct Statement: Hashable, Sendable {
 }
 
 extension Statement.Item {
+    fileprivate var key: [String] { [environment, topic, application, meter.rawValue] }
     fileprivate var order: (String, String, String, String) { (environment, topic, application, meter.rawValue) }
 }
 

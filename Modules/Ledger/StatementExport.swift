@@ -2,6 +2,13 @@
 
 internal import Usage
 
+/// The form of a FOCUS export. A closed month keeps the one that it was closed with, so that its file never changes.
+enum FocusEdition: Int {
+    case first = 1
+    /// Adds `x_Amount` and `x_Warnings`, and gives credits and adjustments no cost but the billed one.
+    case second
+}
+
 /// The CSV forms of statements (RFC 4180, UTF-8).
 public enum StatementExport: String, CaseIterable, Sendable {
     /// One row for each line, with amounts in major units.
@@ -10,17 +17,26 @@ public enum StatementExport: String, CaseIterable, Sendable {
     case focus
 
     /// The first row, with its line break.
-    public var header: String { Self.row(columns.map(\.name)) }
+    public func header(under tariff: Tariff) -> String { Self.row(columns(under: tariff, warnings: []).map(\.name)) }
 
     /// The rows of one statement, each with its line break.
-    public func rows(of statement: Statement) -> String {
-        let columns = columns
+    ///
+    /// - Parameter warnings: Sentences that say which usage is missing or estimated.
+    public func rows(of statement: Statement, under tariff: Tariff, warnings: [String] = []) -> String {
+        let columns = columns(under: tariff, warnings: warnings)
         return statement.lines.map { line in Self.row(columns.map { $0.cell(statement.bill, line) }) }.joined()
     }
 
     private typealias Column = (name: String, cell: (Bill, Statement.Line) -> String)
 
-    private var columns: [Column] { self == .csv ? Self.plainColumns : Self.focusColumns }
+    private func columns(under tariff: Tariff, warnings: [String]) -> [Column] {
+        guard self == .focus else { return Self.plainColumns }
+        guard tariff.focusEdition == .second else { return Self.focusColumns(costsOnlyUsage: false) }
+        let warning = Self.text(warnings.joined(separator: " "))
+        return Self.focusColumns(costsOnlyUsage: tariff.mode == .showback) + [
+            ("x_Amount", { Self.number($1.amount, $0.currency) }), ("x_Warnings", { _, _ in warning }),
+        ]
+    }
 
     private static var plainColumns: [Column] {
         [
@@ -41,8 +57,14 @@ public enum StatementExport: String, CaseIterable, Sendable {
     }
 
     /// An empty cell is null. There are no unit prices, because a line is a share of a charge that may span tiers.
-    private static var focusColumns: [Column] {
-        let cost: (Bill, Statement.Line) -> String = { number($1.amount, $0.currency) }
+    ///
+    /// - Parameter costsOnlyUsage: For showback, where `BilledCost` is 0. FOCUS wants all costs of a credit or an
+    ///   adjustment to equal that. The credit for reuse is metered, so it keeps its amount as negative usage.
+    private static func focusColumns(costsOnlyUsage: Bool) -> [Column] {
+        let isUsage: (Statement.Line) -> Bool = { $0.kind == .usage || $0.kind == .credit && costsOnlyUsage }
+        let cost: (Bill, Statement.Line) -> String = {
+            number(isUsage($1) || !costsOnlyUsage ? $1.amount : 0, $0.currency)
+        }
         let start: (Bill, Statement.Line) -> String = { bill, _ in instant(bill.month) }
         let end: (Bill, Statement.Line) -> String = { bill, _ in instant(bill.month.advanced(by: 1)) }
         return [
@@ -53,7 +75,7 @@ public enum StatementExport: String, CaseIterable, Sendable {
             ("BillingCurrency", { bill, _ in "\(bill.currency)" }),
             ("BillingPeriodEnd", end),
             ("BillingPeriodStart", start),
-            ("ChargeCategory", { $1.kind == .usage ? "Usage" : $1.kind == .credit ? "Credit" : "Adjustment" }),
+            ("ChargeCategory", { isUsage($1) ? "Usage" : $1.kind == .credit ? "Credit" : "Adjustment" }),
             ("ChargeClass", { $1.correction?.corrects ?? $0.month < $0.month ? "Correction" : "" }),
             ("ChargeDescription", { text($1.description) }),
             ("ChargeFrequency", { $1.item != nil ? "Usage-Based" : $1.kind == .minimum ? "Recurring" : "One-Time" }),
@@ -61,8 +83,8 @@ public enum StatementExport: String, CaseIterable, Sendable {
             ("ChargePeriodStart", { instant($1.correction?.corrects ?? $0.month) }),
             // Always null, but the validator's rules for `ConsumedQuantity` read it.
             ("CommitmentDiscountStatus", { _, _ in "" }),
-            ("ConsumedQuantity", { $1.kind == .usage ? pricingQuantity($0, $1) : "" }),
-            ("ConsumedUnit", { $1.kind == .usage ? pricingUnit($0, $1)?.rawValue ?? "" : "" }),
+            ("ConsumedQuantity", { isUsage($1) ? pricingQuantity($0, $1) : "" }),
+            ("ConsumedUnit", { isUsage($1) ? pricingUnit($0, $1)?.rawValue ?? "" : "" }),
             ("ContractedCost", cost),
             ("EffectiveCost", cost),
             ("InvoiceId", { bill, _ in bill.mode == .chargeback ? text(bill.id) : "" }),

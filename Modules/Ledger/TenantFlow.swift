@@ -7,9 +7,9 @@ public import Usage
 public struct TenantFlow: Hashable, Sendable {
     public var environment: String
     public var flow: Flow
-    /// The tenant that owns the topic; empty if none does.
+    /// The payer that owned the topic at the time; empty if none did.
     public var owner: String
-    /// The tenant whose application the user is; empty for any other user, and for storage.
+    /// The payer whose application the user was; empty for any other user, and for storage.
     public var user: String
 
     public init(environment: String, flow: Flow, owner: String, user: String) {
@@ -27,28 +27,29 @@ public struct TenantFlow: Hashable, Sendable {
 }
 
 extension Rows {
-    /// The tenant that a name such as `payments.orders` belongs to by its prefix; empty if there is none. A deleted
-    /// tenant counts while it has a `Payer` row.
-    public func tenant(prefixing name: String) throws -> String {
-        let prefix = String(name.prefix { $0 != "." })
-        guard prefix.count < name.count else { return "" }
-        return try find(Tenant.self, prefix) != nil || find(Payer.self, prefix) != nil ? prefix : ""
-    }
+    /// The tenant that a name such as `payments.orders` belongs to by its prefix, even a deleted one; empty if there is
+    /// none.
+    public func tenant(prefixing name: String) throws -> String { try known(name.tenantPrefix) }
 
-    /// The tenant that owns a topic, which may have been deleted since; empty if none does.
+    /// The tenant that owns a topic now, which may have been deleted since; empty if none does.
     public func owner(ofTopic name: String, in environment: String) throws -> String {
         let catalogued = try find(OwnedTopic.self, OwnedTopic.id(environment, name))?.tenant ?? ""
-        return try catalogued.isEmpty ? tenant(prefixing: name) : catalogued
+        return try catalogued.isEmpty ? known(NameClaim.tenant(ofTopic: name)) : catalogued
     }
 
-    /// Finds the tenants of each flow.
+    /// Finds the payers of each flow.
     public func attributed(_ flows: [Flow], in environment: String) throws -> [TenantFlow] {
-        var (owners, users): ([String: String], [String: String]) = ([:], [:])
-        return try flows.map { flow in
-            let owner = try owners[flow.topic] ?? owner(ofTopic: flow.topic, in: environment)
-            let user = try users[flow.principal] ?? tenant(prefixing: flow.principal)
-            (owners[flow.topic], users[flow.principal]) = (owner, user)
-            return TenantFlow(environment: environment, flow: flow, owner: owner, user: user)
-        }
+        var attribution = Attribution(in: environment)
+        return try attribution.attribute(flows, using: self)
     }
+
+    private func known(_ tenant: String?) throws -> String {
+        guard let tenant else { return "" }
+        return try find(Tenant.self, tenant) != nil || find(Payer.self, tenant) != nil ? tenant : ""
+    }
+}
+
+extension String {
+    /// The part before the first dot; nil if there is no dot.
+    var tenantPrefix: String? { firstIndex(of: ".").map { String(self[..<$0]) } }
 }

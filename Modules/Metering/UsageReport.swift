@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Governance
 public import Primitives
 
 /// What one broker has counted since its previous report: a record of `__usage`.
@@ -38,7 +39,7 @@ public struct MeteredTopic: Hashable, Comparable, Sendable {
     public init(_ name: String, _ id: TopicID) { self.init(name: name, generation: UInt32(truncatingIfNeeded: id.low)) }
 
     /// Whether the use of a topic is counted. The platform's own topics, which begin with an underscore, are not.
-    public static func isMetered(_ name: String) -> Bool { name.utf8.first != UInt8(ascii: "_") }
+    public static func isMetered(_ name: String) -> Bool { !TopicNamespace.isPlatform(name) }
 
     public static func < (left: Self, right: Self) -> Bool {
         (left.name, left.generation) < (right.name, right.generation)

@@ -2,6 +2,7 @@
 
 package import Logging
 package import Tenancy
+internal import UsageStore
 
 /// What accounts do with the portal, whether through the API or the pages.
 package struct SelfService: Sendable {
@@ -9,6 +10,7 @@ package struct SelfService: Sendable {
     var store: TenancyStore
     /// Never empty. The first is the default for requests that name no environment.
     package let environments: [ClusterEnvironment]
+    let usageSources: UsageSources
     let signInRules: SignInRules
     package let allowsRegistration: Bool
     let passwords: PasswordWorker
@@ -31,6 +33,7 @@ package struct SelfService: Sendable {
     ) {
         self.store = store
         self.environments = environments
+        usageSources = UsageSources(of: environments, logger: logger)
         self.signInRules = signInRules
         self.allowsRegistration = allowsRegistration
         self.passwords = passwords

@@ -18,6 +18,9 @@ public struct Day: Hashable, Strideable, Sendable {
     /// The start of the next day.
     public var end: Timestamp { advanced(by: 1).start }
 
+    /// When the day's usage can no longer change: at the end of the next day.
+    public var finalAt: Timestamp { end.advanced(byMilliseconds: UsageTally.delayMillisecondsMax) }
+
     public var month: Month { Month(number: CivilDate(dayNumber: number).monthNumber) }
 
     public func advanced(by count: Int) -> Day { Day(number: number + count) }

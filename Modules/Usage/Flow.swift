@@ -10,9 +10,12 @@ public struct Flow: Hashable, Sendable {
     /// The user's name, such as `payments.billing` or `ANONYMOUS`. It is empty for the topic's storage, and for writes
     /// whose producer is not known.
     public var principal: String
+    /// The start of the day, or the latest of that day's `Handovers` of the topic or the user before this usage.
+    public var since: Timestamp
     public var use: Consumption
 
-    public init(day: Day, topic: String, principal: String, use: Consumption = Consumption()) {
+    public init(day: Day, topic: String, principal: String, since: Timestamp? = nil, use: Consumption = Consumption()) {
+        self.since = since ?? day.start
         self.day = day
         self.topic = topic
         self.principal = principal
@@ -41,6 +44,27 @@ public struct Consumption: Hashable, Sendable {
         total.crossRackByteCount += more.crossRackByteCount
         total.storedByteHours += more.storedByteHours
         total.partitionSeconds += more.partitionSeconds
+    }
+}
+
+extension Consumption {
+    package static let valueCount = 10
+
+    /// The readings in the order in which they are stored.
+    package var values: [Int64] {
+        [
+            written.byteCount, written.recordCount, written.requestCount, read.byteCount, read.recordCount,
+            read.requestCount, replicatedByteCount, crossRackByteCount, storedByteHours, partitionSeconds,
+        ]
+    }
+
+    /// - Parameter value: Gives the reading at an index of `values`.
+    package init(_ value: (Int) -> Int64) {
+        self.init()
+        written = Traffic(byteCount: value(0), recordCount: value(1), requestCount: value(2))
+        read = Traffic(byteCount: value(3), recordCount: value(4), requestCount: value(5))
+        (replicatedByteCount, crossRackByteCount) = (value(6), value(7))
+        (storedByteHours, partitionSeconds) = (value(8), value(9))
     }
 }
 

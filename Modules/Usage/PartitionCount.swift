@@ -37,6 +37,14 @@ public struct PartitionCount: Hashable, Sendable {
     /// Committed offsets that no leader has reported.
     public var gaps: [Range<Offset>] { counted.holes(in: Offset.zero..<end) }
 
+    /// Whether `fact` is the first of a leader whose predecessor crashed, and may have sent records unreported.
+    func followsCrash(_ fact: WriteFact) -> Bool {
+        guard fact.leaderEpoch > leaderEpoch, leaderEpoch != .none, !isHandedOver else { return false }
+        return (fact.kind == .counted || fact.kind == .last) && deliveredToAll < fact.offsets.lowerBound
+    }
+
+    private var deliveredToAll: Offset { delivered.values.compactMap(\.end).min() ?? .zero }
+
     /// Notes the offsets of a fact.
     ///
     /// - Parameter isPastUnknown: Whether earlier facts of this partition may have expired unread.
@@ -72,8 +80,7 @@ public struct PartitionCount: Hashable, Sendable {
             delivered = delivered.mapValues { $0.below(start) }
         }
         guard !isHandedOver else { return }
-        let reached = delivered.values.compactMap(\.end).min() ?? .zero
-        unverified.insert(min(reached, start)..<start)
+        unverified.insert(min(deliveredToAll, start)..<start)
         unverified.limit(toRangeCount: Self.rangeCountMax)
     }
 

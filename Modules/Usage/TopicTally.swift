@@ -1,60 +1,89 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Metering
+internal import OrderedCollections
 internal import Primitives
 
 /// A topic's count, and what reports have added to the topic since it was last stored.
 public struct TopicTally: Sendable {
+    /// What the tally needs to know about one report.
+    struct Occasion {
+        var time: Timestamp
+        /// Whether earlier facts of the topic may have expired unread.
+        var isPastUnknown: Bool
+        /// Whether the archive has the report's flows already.
+        var isArchived: Bool
+        var handovers: Handovers
+    }
+
+    private struct FlowKey: Hashable {
+        var principal: String
+        var since: Timestamp
+    }
+
+    private struct ContactKey: Hashable {
+        var principal, group: String
+    }
+
     public private(set) var count: TopicCount
-    /// To be added to the stored flows.
-    public private(set) var flows: [Flow] = []
-    public private(set) var contacts: [Contact] = []
+    private var uses: OrderedDictionary<FlowKey, Consumption> = [:]
+    private var touched: OrderedDictionary<ContactKey, Contact> = [:]
     /// To be merged into the stored windows.
     public private(set) var windows: [WriteWindow] = []
+    /// The days on which a leader's crash has left usage of the topic uncertain.
+    public private(set) var estimatedDays: Set<Day> = []
 
     init(_ count: TopicCount) { self.count = count }
 
-    /// - Parameter isPastUnknown: Whether earlier facts of this topic may have expired unread.
-    mutating func add(_ facts: TopicFacts, at time: Timestamp, isPastUnknown: Bool) {
+    /// To be added to the stored flows.
+    public var flows: [Flow] {
+        uses.map { Flow(day: Day($0.since), topic: count.topic.name, principal: $0.principal, since: $0.since, use: $1) }
+    }
+
+    public var contacts: [Contact] { Array(touched.values) }
+
+    mutating func add(_ facts: TopicFacts, on occasion: Occasion) {
+        let time = occasion.time
         count.seen = min(count.seen.lowerBound, time)...max(count.seen.upperBound, time)
         for fact in facts.writes {
+            if count.partitions[fact.partition]?.followsCrash(fact) == true { estimatedDays.insert(Day(time)) }
             let isCounted = count.partitions[fact.partition, default: PartitionCount()]
-                .maybeCount(fact, at: time, isPastUnknown: isPastUnknown)
+                .maybeCount(fact, at: time, isPastUnknown: occasion.isPastUnknown)
             if isCounted, !fact.offsets.isEmpty {
-                addTraffic(of: fact, at: time)
+                addTraffic(of: fact, on: occasion)
                 addWindow(of: fact, at: time)
             }
-            change("", at: time) { use in
+            change("", on: occasion) { use in
                 use.storedByteHours += fact.storedByteHours
                 use.partitionSeconds += fact.partitionSeconds
             }
         }
         for fact in facts.reads {
             count.partitions[fact.partition, default: PartitionCount()].note(fact)
-            change(fact.principal, at: time) { use in
+            change(fact.principal, on: occasion) { use in
                 use.read += fact.traffic
                 use.crossRackByteCount += fact.crossRackByteCount
             }
-            contacts[contact(of: fact.principal)].readAt.advance(to: time)
+            touch(fact.principal) { $0.readAt.advance(to: time) }
         }
-        for fact in facts.commits { contacts[contact(of: fact.principal, group: fact.group)].readAt.advance(to: time) }
+        for fact in facts.commits { touch(fact.principal, group: fact.group) { $0.readAt.advance(to: time) } }
     }
 
-    private mutating func addTraffic(of fact: WriteFact, at time: Timestamp) {
+    private mutating func addTraffic(of fact: WriteFact, on occasion: Occasion) {
+        let isRecounted = fact.kind == .recounted || fact.kind == .expired
+        if isRecounted { estimatedDays.insert(Day(occasion.time)) }
         for share in fact.shares {
             var principal = share.principal
             if !principal.isEmpty, count.producers.count < 2, !count.producers.contains(principal) {
                 count.producers.append(principal)
             }
-            if fact.kind == .recounted || fact.kind == .expired, count.producers.count == 1 {
-                principal = count.producers[0]
-            }
-            change(principal, at: time) { use in
+            if isRecounted, count.producers.count == 1 { principal = count.producers[0] }
+            change(principal, on: occasion) { use in
                 use.written += share.traffic
                 use.replicatedByteCount += share.traffic.byteCount * fact.followers.count
                 use.crossRackByteCount += share.traffic.byteCount * fact.followers.crossRackCount
             }
-            contacts[contact(of: principal)].writtenAt.advance(to: time)
+            touch(principal) { $0.writtenAt.advance(to: occasion.time) }
         }
     }
 
@@ -65,18 +94,15 @@ public struct TopicTally: Sendable {
         windows.add(window)
     }
 
-    private mutating func change(_ principal: String, at time: Timestamp, _ change: (inout Consumption) -> Void) {
-        let day = Day(time)
-        let index = flows.lastIndex { $0.day == day && $0.principal == principal } ?? flows.count
-        if index == flows.count { flows.append(Flow(day: day, topic: count.topic.name, principal: principal)) }
-        change(&flows[index].use)
+    private mutating func change(_ principal: String, on occasion: Occasion, _ change: (inout Consumption) -> Void) {
+        guard !occasion.isArchived else { return }
+        let since = occasion.handovers.since(topic: count.topic.name, principal: principal, at: occasion.time)
+        change(&uses[FlowKey(principal: principal, since: since), default: Consumption()])
     }
 
-    /// The index of a contact, which is added if it is missing.
-    private mutating func contact(of principal: String, group: String = "") -> Int {
-        if let index = contacts.firstIndex(where: { $0.principal == principal && $0.group == group }) { return index }
-        contacts.append(Contact(topic: count.topic.name, principal: principal, group: group))
-        return contacts.count - 1
+    private mutating func touch(_ principal: String, group: String = "", _ change: (inout Contact) -> Void) {
+        let new = Contact(topic: count.topic.name, principal: principal, group: group)
+        change(&touched[ContactKey(principal: principal, group: group), default: new])
     }
 }
 

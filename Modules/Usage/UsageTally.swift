@@ -37,6 +37,11 @@ public struct UsageTally: Sendable {
     /// Leaders report each of their partitions within this time, even an idle one.
     public static let silenceMillisecondsMax: Int64 = 2 * 3_600_000
 
+    /// Those of the days that the next reports belong to.
+    public var handovers = Handovers()
+    /// By day: reports that were stored up to this time add no flows, because the archive has them.
+    public var archivedUntil: [Day: Timestamp] = [:]
+
     private var runs: [UInt64: Run]
     private var changedRuns: [UInt64: Run] = [:]
     private var topics: [MeteredTopic: TopicTally]
@@ -58,9 +63,11 @@ public struct UsageTally: Sendable {
         (runs[report.run], changedRuns[report.run]) = (run, run)
         let isTimely = (storedAt.advanced(byMilliseconds: -Self.delayMillisecondsMax)...storedAt).contains(report.time)
         let time = isTimely ? report.time : storedAt
+        let occasion = TopicTally.Occasion(
+            time: time, isPastUnknown: storedAt < pastIsUnknownUntil,
+            isArchived: storedAt <= archivedUntil[Day(time)] ?? .none, handovers: handovers)
         for facts in report.topics {
-            topics[facts.topic, default: TopicTally(TopicCount(facts.topic, at: time))]
-                .add(facts, at: time, isPastUnknown: storedAt < pastIsUnknownUntil)
+            topics[facts.topic, default: TopicTally(TopicCount(facts.topic, at: time))].add(facts, on: occasion)
             changedTopics.insert(facts.topic)
         }
     }

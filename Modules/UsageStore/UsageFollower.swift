@@ -4,6 +4,7 @@ public import AdminClient
 internal import AdminProtocol
 public import MyelinClient
 internal import Primitives
+internal import Synchronization
 internal import Tables
 internal import TopicLog
 
@@ -22,10 +23,14 @@ public final class UsageFollower: Sendable {
     /// How long a caller waits for the index to catch up.
     private static let waitSeconds = 5
 
-    private let copy: UsageCopy
+    /// Of the index file.
+    public let path: String
+    let copy: UsageCopy
+    private let firstAttempt = Mutex<ContinuousClock.Instant?>(nil)
     private let follower: TopicFollower
 
     public init(path: String, client: MyelinClient, admin: AdminClient) {
+        self.path = path
         copy = UsageCopy(path: path)
         var settings = FollowerSettings()
         settings.watchMilliseconds = 10_000
@@ -45,14 +50,30 @@ public final class UsageFollower: Sendable {
     public func read<Value: Sendable>(
         _ body: @escaping @Sendable (UsageRows) throws -> Value
     ) async throws -> Value {
-        let index = try await index(reaching: .zero)
-        do {
-            return try await index.read(body)
-        } catch {
-            guard TableIndex.isDamage(error) else { throw error }
-            try await copy.discard()
-            await follower.rebuild()
-            throw UsageUnavailable(reason: "its index was damaged, and is built again")
+        try await copy.read(try await index(reaching: .zero), body)
+    }
+
+    /// The index, even if the cluster has not answered since the portal started.
+    ///
+    /// - Returns: Also whether new reports are arriving in it.
+    /// - Throws: `UsageUnavailable` while the cluster answers and the index is being built.
+    func stored() async throws -> (index: UsageIndex, isCurrent: Bool) {
+        if await !isUnreachable {
+            do {
+                return (try await index(reaching: .zero), true)
+            } catch let unavailable as UsageUnavailable {
+                guard await !copy.isReading else { throw unavailable }
+            }
+        }
+        return (try await copy.stored(), false)
+    }
+
+    /// Whether the last attempt to read has failed, or the first has had no answer for longer than a caller waits.
+    private var isUnreachable: Bool {
+        get async {
+            if let trouble = await follower.trouble { return !(trouble is TopicInterruption) }
+            guard let firstAttempt = firstAttempt.withLock({ $0 }) else { return false }
+            return await !copy.isReading && firstAttempt + .seconds(Self.waitSeconds) < .now
         }
     }
 
@@ -70,10 +91,9 @@ public final class UsageFollower: Sendable {
 
     /// Creates the topic if necessary, and follows it until it must be read anew, an error occurs or the task is
     /// cancelled.
-    ///
-    /// - Parameter skipped: Called for a record that cannot be decoded.
-    public func follow(skipped: @escaping @Sendable (String) -> Void) async throws {
-        await copy.reportSkipped(to: skipped)
+    func follow(in context: UsageContext) async throws {
+        firstAttempt.withLock { $0 = $0 ?? .now }
+        await copy.use(context)
         do {
             try await follower.follow()
         } catch {

@@ -17,35 +17,48 @@ package final class UsageIndex: Sendable {
         package var resumedAt: Timestamp?
         /// The timestamps of the first and of the latest record.
         package var span: ClosedRange<Timestamp>?
+        /// For the days on which reading began after reports had expired: how far the archive had them by then.
+        package var archivedUntil: [Day: Timestamp]?
+        /// The days on which a broker's crash has left usage uncertain.
+        package var estimatedDays: Set<Day>?
 
         package init(topicID: String) { self.topicID = topicID }
     }
 
-    /// A file of another layout is built again.
-    private static let layout = 1
-    /// For how long flows and contacts are kept: a year can be compared with the one before.
-    private static let flowDayCount = 400
+    /// A file of an unknown layout is built again.
+    private static let layout = 2
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
 
     private let pool: DatabasePool
 
     package init(path: String) throws {
-        var configuration = Configuration()
-        configuration.maximumReaderCount = 4
-        configuration.busyMode = .timeout(5)
-        // Anything lost in a crash is read again from the topic.
-        configuration.prepareDatabase { try $0.execute(sql: "PRAGMA synchronous = NORMAL") }
-        pool = try DatabasePool(path: path, configuration: configuration)
+        pool = try .copy(at: path)
         try pool.write { database in
-            if try Int.fetchOne(database, sql: "PRAGMA user_version") != Self.layout { try Self.clear(database) }
+            switch try Int.fetchOne(database, sql: "PRAGMA user_version") {
+            case Self.layout: break
+            case 1: try Self.addSince(to: database)
+            default: try Self.clear(database)
+            }
         }
     }
 
+    /// Layout 1 has one flow for a whole day. Its file may have the only copy of old days, so it is converted.
+    private static func addSince(to database: Database) throws {
+        try database.execute(
+            sql: """
+                DROP INDEX flows_of_principal;
+                ALTER TABLE flows RENAME TO whole_days;
+                \(FlowTable.byDay.creation)
+                INSERT INTO flows
+                SELECT day, topic, principal, 0, \(FlowTable.columns.joined(separator: ", ")) FROM whole_days;
+                DROP TABLE whole_days;
+                PRAGMA user_version = \(layout);
+                """)
+    }
+
     private static func clear(_ database: Database) throws {
-        for table in try String.fetchAll(database, sql: "SELECT name FROM sqlite_schema WHERE type = 'table'") {
-            try database.drop(table: table)
-        }
+        try database.dropAllTables()
         try database.execute(
             sql: """
                 CREATE TABLE progress (only INTEGER PRIMARY KEY, document BLOB NOT NULL);
@@ -54,10 +67,7 @@ package final class UsageIndex: Sendable {
                     topic TEXT, generation INTEGER, seen INTEGER, hasGaps INTEGER, encoded BLOB,
                     PRIMARY KEY (topic, generation)) WITHOUT ROWID;
                 CREATE INDEX counts_with_gaps ON counts (seen) WHERE hasGaps;
-                CREATE TABLE flows (
-                    day INTEGER, topic TEXT, principal TEXT, \(Consumption.columns.joined(separator: ", ")),
-                    PRIMARY KEY (day, topic, principal)) WITHOUT ROWID;
-                CREATE INDEX flows_of_principal ON flows (day, principal);
+                \(FlowTable.byDay.creation)
                 CREATE TABLE contacts (
                     topic TEXT, principal TEXT, consumerGroup TEXT, writtenAt INTEGER, readAt INTEGER,
                     PRIMARY KEY (topic, principal, consumerGroup)) WITHOUT ROWID;
@@ -102,7 +112,7 @@ package final class UsageIndex: Sendable {
                 byMilliseconds: -WriteWindow.keptMilliseconds)
             for tally in changes.topics {
                 try database.store(tally.count)
-                for flow in tally.flows { try database.add(flow) }
+                for flow in tally.flows { try FlowTable.byDay.add(flow, under: flow.day.number, to: database) }
                 for contact in tally.contacts { try database.add(contact) }
                 for (start, windows) in Dictionary(grouping: tally.windows, by: \.start) where start >= windowsStart {
                     try database.add(windows, of: tally.count.topic, startingAt: start)
@@ -120,7 +130,7 @@ package final class UsageIndex: Sendable {
     /// Deletes what is no longer kept.
     package func prune(at now: Timestamp) async throws {
         try await pool.write { database in
-            let firstDay = Day(now).advanced(by: -Self.flowDayCount)
+            let firstDay = Day(now).advanced(by: -Stretch.keptDayCount)
             try database.execute(
                 literal: """
                     DELETE FROM flows WHERE day < \(firstDay.number);
@@ -134,15 +144,6 @@ package final class UsageIndex: Sendable {
 }
 
 extension Database {
-    private static let flowInsertion = """
-        INSERT INTO flows VALUES (?, ?, ?\(String(repeating: ", ?", count: Consumption.columns.count)))
-        ON CONFLICT DO UPDATE SET \(Consumption.columns.map { "\($0) = \($0) + excluded.\($0)" }.joined(separator: ", "))
-        """
-
-    fileprivate func run(_ sql: String, _ arguments: StatementArguments) throws {
-        try cachedStatement(sql: sql).execute(arguments: arguments)
-    }
-
     fileprivate func store(_ count: TopicCount) throws {
         try run(
             "INSERT OR REPLACE INTO counts VALUES (?, ?, ?, ?, ?)",
@@ -150,11 +151,6 @@ extension Database {
                 count.topic.name, count.topic.generation, count.seen.upperBound.rawValue, !count.gaps.isEmpty,
                 Data(count.encoded().array),
             ])
-    }
-
-    fileprivate func add(_ flow: Flow) throws {
-        try run(
-            Self.flowInsertion, [flow.day.number, flow.topic, flow.principal] + StatementArguments(flow.use.values))
     }
 
     /// A time of -1 stands for "never".
@@ -177,32 +173,4 @@ extension Database {
             "INSERT OR REPLACE INTO windows VALUES (?, ?, ?, ?)",
             [start.rawValue, topic.name, topic.generation, Data(merged.encoded().array)])
     }
-}
-
-extension Consumption {
-    /// The columns of `flows`, in the order of `values`.
-    static let columns = [
-        "bytesIn", "recordsIn", "requestsIn", "bytesOut", "recordsOut", "requestsOut", "replicatedBytes",
-        "crossRackBytes", "storedByteHours", "partitionSeconds",
-    ]
-
-    fileprivate var values: [Int64] {
-        [
-            written.byteCount, written.recordCount, written.requestCount, read.byteCount, read.recordCount,
-            read.requestCount, replicatedByteCount, crossRackByteCount, storedByteHours, partitionSeconds,
-        ]
-    }
-
-    /// - Parameter value: Gives the value at an index of `columns`.
-    init(_ value: (Int) -> Int64) {
-        self.init()
-        written = Traffic(byteCount: value(0), recordCount: value(1), requestCount: value(2))
-        read = Traffic(byteCount: value(3), recordCount: value(4), requestCount: value(5))
-        (replicatedByteCount, crossRackByteCount) = (value(6), value(7))
-        (storedByteHours, partitionSeconds) = (value(8), value(9))
-    }
-}
-
-extension SharedBytes {
-    init(_ data: Data) { self.init([UInt8](data)) }
 }

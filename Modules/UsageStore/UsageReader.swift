@@ -2,7 +2,7 @@
 
 internal import Metering
 package import Primitives
-internal import Usage
+package import Usage
 
 /// Adds the records of `__usage` up in memory, in their order, and moves the sums into an index.
 package struct UsageReader: Sendable {
@@ -14,10 +14,14 @@ package struct UsageReader: Sendable {
     /// The time of the latest record when the index was last pruned.
     private var prunedAt: Timestamp?
 
+    /// The archive's stretches of this topic, for a new index of a topic whose first records have expired.
+    package var archived: [Stretch] = []
+
     /// - Parameter offsets: What the topic holds.
     package init(_ index: UsageIndex, of topicID: String, holding offsets: Range<Offset>) async throws {
         self.index = index
         (progress, tally) = try await index.begin(with: topicID, holding: offsets)
+        tally.archivedUntil = progress.archivedUntil ?? [:]
         isAfterHole = progress.position < offsets.lowerBound
         progress.position = max(progress.position, offsets.lowerBound)
     }
@@ -25,17 +29,43 @@ package struct UsageReader: Sendable {
     /// The offset of the next record to add.
     package var position: Offset { progress.position }
 
+    /// Whether the next record is the first that the index gets, but not the first that the topic had.
+    package var beginsLate: Bool { isAfterHole && progress.span == nil }
+
+    /// Those of the days that the next records belong to.
+    package var handovers: Handovers {
+        get { tally.handovers }
+        set { tally.handovers = newValue }
+    }
+
     /// - Throws: If the value is not a report. The position moves on all the same.
     package mutating func add(_ value: SharedBytes, at offset: Offset, storedAt time: Timestamp) throws(DecodeError) {
-        if isAfterHole { (isAfterHole, progress.resumedAt, tally) = (false, time, UsageTally(resumedAt: time)) }
+        if isAfterHole { resume(at: time) }
         progress.position = offset.next
         progress.span = min(progress.span?.lowerBound ?? time, time)...max(progress.span?.upperBound ?? time, time)
         tally.add(try UsageReport(decoding: value), storedAt: time)
     }
 
+    /// Begins after a hole. A new index continues the days that the hole has cut from where the archive has them.
+    private mutating func resume(at time: Timestamp) {
+        if beginsLate {
+            let cut = archived.filter { $0.times.lowerBound < time && time <= $0.times.upperBound }
+            progress.archivedUntil = Dictionary(cut.map { ($0.day, $0.times.upperBound) }, uniquingKeysWith: max)
+        }
+        var resumed = UsageTally(resumedAt: time)
+        (resumed.handovers, resumed.archivedUntil) = (handovers, progress.archivedUntil ?? [:])
+        (isAfterHole, progress.resumedAt, tally, archived) = (false, time, resumed, [])
+    }
+
     /// Stores what was added. After a failure the reader must not be used again.
     package mutating func store() async throws {
-        try await index.store(tally.takeChanges(), progress)
+        let changes = tally.takeChanges()
+        let estimated = changes.topics.flatMap(\.estimatedDays)
+        if let last = estimated.max() {
+            progress.estimatedDays = (progress.estimatedDays ?? []).union(estimated)
+                .filter { $0.distance(to: last) <= Stretch.keptDayCount }
+        }
+        try await index.store(changes, progress)
         guard let latest = progress.span?.upperBound else { return }
         let previous = prunedAt ?? latest
         prunedAt = previous

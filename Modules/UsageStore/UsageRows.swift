@@ -37,18 +37,27 @@ public struct UsageRows {
         guard let span = try span() else { return [] }
         let known = Day(span.lowerBound).advanced(by: -1)...Day(span.upperBound).advanced(by: 1)
         guard days.overlaps(known) else { return [] }
-        let (condition, arguments) = selection.condition
-        // Without statistics, SQLite would rather scan the day than use the index.
-        let index = condition.hasPrefix("principal") ? "INDEXED BY flows_of_principal" : ""
-        let statement = try database.cachedStatement(sql: "SELECT * FROM flows \(index) WHERE day = ? AND \(condition)")
-        var flows: [Flow] = []
-        for day in days.clamped(to: known) {
-            let rows = try Row.fetchCursor(statement, arguments: [day.number] + arguments)
-            while let row = try rows.next() {
-                flows.append(Flow(day: day, topic: row[1], principal: row[2], use: Consumption { row[3 + $0] }))
-            }
+        return try FlowTable.byDay.flows(
+            of: selection, on: days.clamped(to: known).map { ($0, $0.number) }, in: database)
+    }
+
+    /// One stretch for each day of which reports may have been read, ascending.
+    package func stretches(of environment: String) throws -> [Stretch] {
+        guard let progress = try progress(), let span = progress.span else { return [] }
+        let last = Day(span.upperBound)
+        // The first reports can be late ones of the day before, and a broker's clock can jump.
+        let first = max(Day(span.lowerBound).advanced(by: -1), last.advanced(by: -Stretch.keptDayCount))
+        return (first...last).compactMap { day in
+            let archived = progress.archivedUntil?[day]
+            let start = archived?.advanced(byMilliseconds: 1) ?? max(day.start, span.lowerBound)
+            let end = min(day.finalAt, span.upperBound)
+            guard start <= end else { return nil }
+            let isContinuous = archived != nil && progress.resumedAt == span.lowerBound
+            return Stretch(
+                environment: environment, source: progress.topicID, day: day, times: start...end,
+                missingBefore: progress.resumedAt.flatMap { $0 > day.start && !isContinuous ? $0 : nil },
+                isEstimated: progress.estimatedDays?.contains(day) == true)
         }
-        return flows
     }
 
     public func contacts(of selection: Selection) throws -> [Contact] {
@@ -99,7 +108,7 @@ public struct UsageRows {
 }
 
 extension UsageRows.Selection {
-    fileprivate var condition: (sql: String, arguments: StatementArguments) {
+    var condition: (sql: String, arguments: StatementArguments) {
         switch self {
         case .all: ("1", [])
         case .topic(let name): ("topic = ?", [name])

@@ -99,6 +99,9 @@ struct PricingTests {
         try world.decide { try $0.updateTenant("pay", costCentre: text, contact: nil, by: $1) }
         world.use("pay.orders", as: "") { $0.partitionSeconds = 1 }
         let statement = try #require(try world.statements(of: month).first?.statement)
-        for export in StatementExport.allCases { #expect(export.rows(of: statement).contains(",\"'\(text)\",")) }
+        let tariff = try world.rows.tariff(of: month, at: world.now)
+        for export in StatementExport.allCases {
+            #expect(export.rows(of: statement, under: tariff).contains(",\"'\(text)\","))
+        }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import FoundationEssentials
+internal import Ledger
 package import Logging
 internal import OrderedCollections
 internal import PortalAPI
@@ -39,6 +40,7 @@ package struct TenancyStore: Sendable {
         let (answer, keys) = try await table.change { rows in
             var draft = Draft(StoredRows(rows: rows), at: .now)
             let answer = try decide(&draft)
+            try draft.endTenures(since: StoredRows(rows: rows))
             return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
         }
         RequestTrail.note { $0.rows += keys }

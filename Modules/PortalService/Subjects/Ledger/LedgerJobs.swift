@@ -43,14 +43,12 @@ extension PortalWorker {
     /// The tasks that follow the usage log why it cannot be read.
     private func isUsageKnown() async throws -> Bool {
         try await awaitFirstAccount()
-        return (try? await service.usageSpans()) != nil
+        return (try? await service.usageSources.coverage()) != nil
     }
 
     private func notePayers() async throws {
         var outdated = try await store.read { rows in
-            Payer.outdated(
-                try rows.page(Payer.self, atMost: .max), of: try rows.page(Tenant.self, atMost: .max),
-                in: try rows.books(at: .now))
+            Payer.outdated(try rows.page(Payer.self, atMost: .max), of: try rows.page(Tenant.self, atMost: .max))
         }[...]
         while !outdated.isEmpty {
             let names = Array(outdated.prefix(Self.payerCountMax))
@@ -102,14 +100,5 @@ extension StoredRows {
         return try (tenants + [TenantFlow.unallocated]).map { name in
             (try bill(of: name, for: readings[name] ?? Readings(), under: tariff), try budget(of: name))
         }
-    }
-}
-
-extension SelfService {
-    /// From when to when usage is known, for each environment that has any.
-    func usageSpans() async throws -> [ClosedRange<Timestamp>] {
-        var spans: [ClosedRange<Timestamp>?] = []
-        for environment in environments { spans.append(try await environment.usage.read { try $0.span() }) }
-        return spans.compactMap { $0 }
     }
 }

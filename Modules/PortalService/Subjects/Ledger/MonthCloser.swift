@@ -19,7 +19,7 @@ struct MonthCloser: Sendable {
         var description: String { "the month \(month) is not closed yet: \(reason)" }
     }
 
-    /// How long a portal whose index lacks some of the month leaves the closing to portals that may have all of it.
+    /// How long a portal that lacks some of the month waits for a cluster to return, or for a portal that has it all.
     private static let incompleteWaitMilliseconds = 3 * Day.milliseconds
 
     let service: SelfService
@@ -30,21 +30,22 @@ struct MonthCloser: Sendable {
 
     /// Opens the books if necessary, and closes the oldest open month if it is due.
     func closeWhatIsFinal() async throws {
-        let spans = try await service.usageSpans()
-        let first = Day(spans.map(\.lowerBound).min() ?? .now).month
+        let known = try await service.usageSources.coverage()
+        let first = Day(known.span?.lowerBound ?? .now).month
         let (opensBooks, due) = try await store.read { rows in
             var draft = Draft(rows, at: .now)
             try draft.openBooks(from: first)
             return (!draft.changes.isEmpty, try rows.monthToClose(at: .now))
         }
         if opensBooks { return try await store.change { try $0.openBooks(from: first) } }
-        guard let month = due, try await brokersConfirm(month.finalAt, spans) else { return }
-        for environment in service.environments { try await environment.usage.catchUp() }
-        let warnings = try await service.missingUsage(from: month.days.lowerBound)
+        guard let month = due, try await brokersConfirm(month.finalAt, known) else { return }
+        let flaws = try await service.usageSources.coverageAfterCatchingUp().flaws(in: month.days)
         let waitEnd = month.finalAt.advanced(byMilliseconds: Self.incompleteWaitMilliseconds)
-        if let warning = warnings.first, .now < waitEnd {
-            throw Delay(month: month, reason: "it is left to other portals until \(Day(waitEnd)). \(warning)")
+        if let (environment, flaw) = flaws.first(where: \.flaw.mayPass), .now < waitEnd {
+            let warning = flaw.warning(about: environment)
+            throw Delay(month: month, reason: "this portal waits for missing usage until \(Day(waitEnd)). \(warning)")
         }
+        let warnings = flaws.map { $1.warning(about: $0) }
         do {
             try await close(month, warnings: warnings)
         } catch TenancyRefusal.conflict(let reason) {
@@ -53,10 +54,10 @@ struct MonthCloser: Sendable {
     }
 
     /// Closing cannot be undone, so it does not rest on this portal's clock alone: a broker must have reported since
-    /// `time`, unless there is no topic to report.
-    private func brokersConfirm(_ time: Timestamp, _ spans: [ClosedRange<Timestamp>]) async throws -> Bool {
-        if spans.contains(where: { $0.upperBound >= time }) { return true }
-        for environment in service.environments {
+    /// `time`, unless the clusters that answer have no topic to report.
+    private func brokersConfirm(_ time: Timestamp, _ known: Coverage) async throws -> Bool {
+        if known.span?.upperBound ?? .none >= time { return true }
+        for environment in service.environments where !known.unreachable.contains(environment.name) {
             if try await environment.admin.topics().contains(where: { MeteredTopic.isMetered($0.name) }) {
                 return false
             }
@@ -81,6 +82,6 @@ struct MonthCloser: Sendable {
         }
         try await store.change { try $0.finishClosing(month, metered: metered, warnings: warnings, attempt: attempt) }
         service.logger.notice(
-            "the month \(month) is closed\(warnings.isEmpty ? "" : ", although some usage is missing")")
+            "the month \(month) is closed\(warnings.isEmpty ? "" : ", although some usage is missing or estimated")")
     }
 }

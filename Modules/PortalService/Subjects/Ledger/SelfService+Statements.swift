@@ -10,7 +10,7 @@ internal import UsageStore
 package struct Monthly<Value: Sendable>: Sendable {
     package var value: Value
     package var tariff: Tariff
-    /// Sentences that say which usage is missing.
+    /// Sentences that say which usage is missing or estimated.
     package var warnings: [String]
 }
 
@@ -50,7 +50,8 @@ extension Month {
 // MARK: One tenant
 
 extension SelfService {
-    /// Platform administrators can also ask for a deleted tenant, and for `TenantFlow.unallocated`.
+    /// Platform administrators can also ask for a deleted tenant, for a former one such as `hr~1`, and for
+    /// `TenantFlow.unallocated`.
     package func statement(of tenant: String, in month: Month, for account: Account) async throws -> Monthly<Statement>
     {
         let first = try await store.read { rows in
@@ -111,7 +112,7 @@ extension SelfService {
         return (CostTrend(days, of: months), books.currency)
     }
 
-    /// For the members of the tenant that owns the topic.
+    /// For the members of the tenant that owns the topic. They see the cost of the time in which it was theirs.
     package func cost(
         ofTopic name: String, in environment: String? = nil, during month: Month, for account: Account
     ) async throws -> Monthly<TopicCost> {
@@ -124,11 +125,14 @@ extension SelfService {
         let isVisible = try await store.read {
             try account.isPlatformAdmin || month >= $0.firstMonth(of: owner, visibleTo: account)
         }
-        let payers = try await flows(of: .topic(name), in: month.days, of: environment).map(\.payer) + [owner]
+        let all = try await flows(of: .topic(name), in: month.days, of: environment)
+        let visible = account.isPlatformAdmin ? all : all.filter { $0.owner == owner }
+        let payers = visible.flatMap { [$0.payer, $0.owner] } + [owner]
         let tariff = try await tariff(of: month)
         var cost = TopicCost(items: [])
         for payer in Set(payers.map { $0.isEmpty ? TenantFlow.unallocated : $0 }).sorted() where isVisible {
-            cost.items += try await statement(of: payer, under: tariff).items
+            let statement = try await statement(of: payer, under: tariff)
+            cost.items += (visible.count == all.count ? statement.items : statement.items(causedBy: visible))
                 .filter { $0.topic == name && $0.environment == environment.name }.map { (payer, $0) }
         }
         return try await monthly(cost, under: tariff)
@@ -153,7 +157,7 @@ extension SelfService {
     }
 
     private func monthly<Value>(_ value: Value, under tariff: Tariff) async throws -> Monthly<Value> {
-        let warnings = tariff.isClosed ? tariff.warnings : try await missingUsage(from: tariff.month.days.lowerBound)
+        let warnings = tariff.isClosed ? tariff.warnings : try await self.warnings(about: tariff.month.days)
         return Monthly(value: value, tariff: tariff, warnings: warnings)
     }
 }
@@ -175,8 +179,11 @@ extension SelfService {
     /// The statements of all payers as one CSV file. For platform administrators.
     package func export(_ month: Month, as export: StatementExport, for account: Account) async throws -> String {
         let bills = try await bills(in: month, for: account)
-        var text = export.header
-        for bill in bills.value { text += export.rows(of: try await statement(of: bill.tenant, under: bills.tariff)) }
+        var text = export.header(under: bills.tariff)
+        for bill in bills.value {
+            let statement = try await statement(of: bill.tenant, under: bills.tariff)
+            text += export.rows(of: statement, under: bills.tariff, warnings: bills.warnings)
+        }
         return text
     }
 

@@ -5,35 +5,72 @@ internal import Tenancy
 internal import Usage
 internal import UsageStore
 
+// The callers of these functions check access.
+
 extension SelfService {
-    /// The flows of a tenant's topics and of its applications, in all environments. The caller checks access.
-    func flows(ofTenant tenant: String, in days: ClosedRange<Day>) async throws -> [TenantFlow] {
-        let prefix = "\(tenant)."
-        let adopted = try await store.read { try $0.all(OwnedTopic.self, where: "tenant", is: tenant) }
-            .filter { !$0.name.hasPrefix(prefix) }
-        var all: [TenantFlow] = []
-        for environment in environments {
-            let names = Set(adopted.filter { $0.environment == environment.name }.map(\.name))
-            let flows = try await environment.usage.read { usage in
-                let own = try ([.topics(prefix: prefix)] + names.sorted().map(UsageRows.Selection.topic))
-                    .flatMap { try usage.flows(of: $0, in: days) }
-                let foreign = try usage.flows(of: .principals(prefix: prefix), in: days)
-                return own + foreign.filter { !$0.topic.hasPrefix(prefix) && !names.contains($0.topic) }
-            }
-            all += try await attributed(flows, in: environment).filter { $0.owner == tenant || $0.user == tenant }
+    /// The flows of a payer's topics and of its applications, in all environments.
+    func flows(ofTenant payer: String, in days: ClosedRange<Day>) async throws -> [TenantFlow] {
+        let tenant = Payer.tenantName(of: payer)
+        let prefixes = NameClaim.topicPrefixes(of: tenant)
+        let (owned, tenures) = try await store.read {
+            (try $0.all(OwnedTopic.self, where: "tenant", is: tenant), try $0.all(Tenure.self, where: "tenant", is: tenant))
         }
-        return all
+        let held: [(environment: String, topic: String)] =
+            owned.map { ($0.environment, $0.name) }
+            + tenures.filter { $0.endsOn >= days.lowerBound }.map { ($0.environment, $0.topic) }
+        let adopted = held.filter { !prefixes.contains(where: $0.topic.hasPrefix) }
+        let flows = try await usageSources.flows(in: days) { environment, select in
+            let names = Set(adopted.filter { $0.environment == environment }.map(\.topic))
+            let own = try (prefixes.map { .topics(prefix: $0) } + names.sorted().map { .topic($0) }).flatMap(select)
+            let seen = Set(own.lazy.map(\.topic))
+            return own + (try select(.principals(prefix: "\(tenant)."))).filter { !seen.contains($0.topic) }
+        }
+        return try await attributed(flows, known: owned).filter { $0.owner == payer || $0.user == payer }
     }
 
-    /// The selected flows of one environment. The caller checks access.
+    /// The selected flows of one environment.
     func flows(
         of selection: UsageRows.Selection, in days: ClosedRange<Day>, of environment: ClusterEnvironment
     ) async throws -> [TenantFlow] {
-        try await attributed(
-            try await environment.usage.read { try $0.flows(of: selection, in: days) }, in: environment)
+        let wanted = environment.name
+        return try await attributed(try await usageSources.flows(in: days) { $0 == wanted ? try $1(selection) : [] })
     }
 
-    private func attributed(_ flows: [Flow], in environment: ClusterEnvironment) async throws -> [TenantFlow] {
-        try await store.read { try $0.attributed(flows, in: environment.name) }
+    /// The flows of all topics, each summed over `days` and dated to the first of them.
+    ///
+    /// - Complexity: Reads all usage of these days, but holds only one day and the sums in memory.
+    func summedFlows(in days: ClosedRange<Day>) async throws -> [TenantFlow] {
+        var attributions: [String: Attribution] = [:]
+        var sums: [TenantFlow: Consumption] = [:]
+        for day in days {
+            for (environment, flows) in try await usageSources.flows(in: day...day, { try $1(.all) }) {
+                let earlier = attributions[environment] ?? Attribution(in: environment)
+                let (attribution, attributed) = try await store.read { rows in
+                    var attribution = earlier
+                    let attributed = try attribution.attribute(flows, using: rows)
+                    return (attribution, attributed)
+                }
+                attributions[environment] = attribution
+                for each in attributed {
+                    var key = each
+                    key.flow = Flow(day: days.lowerBound, topic: each.flow.topic, principal: each.flow.principal)
+                    sums[key, default: Consumption()] += each.flow.use
+                }
+            }
+        }
+        return sums.map { key, use in
+            var sum = key
+            sum.flow.use = use
+            return sum
+        }
+    }
+
+    private func attributed(_ flows: [String: [Flow]], known: [OwnedTopic] = []) async throws -> [TenantFlow] {
+        try await store.read { rows in
+            try flows.sorted { $0.key < $1.key }.flatMap { environment, flows in
+                var attribution = Attribution(in: environment, known: known)
+                return try attribution.attribute(flows, using: rows)
+            }
+        }
     }
 }

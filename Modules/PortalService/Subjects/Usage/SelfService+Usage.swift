@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
-internal import PortalAPI
 internal import Primitives
 package import Tenancy
 package import Usage
@@ -29,7 +28,7 @@ package struct UsageSummary: Sendable {
     package var days: ClosedRange<Day>
     /// Sorted by day, topic, application and environment.
     package var items: [Item]
-    /// Sentences that say which usage is missing.
+    /// Sentences that say which usage is missing or estimated.
     package var warnings: [String]
 
     package var total: Consumption { items.reduce(into: Consumption()) { $0 += $1.use } }
@@ -44,9 +43,11 @@ extension SelfService {
         for account: Account
     ) async throws -> UsageSummary {
         let first = try await store.read { try $0.firstMonth(of: tenant, visibleTo: account) }.days.lowerBound
+        // Earlier commits are those of another tenant that had the name.
+        let start = max(days.lowerBound.start, try await self.tenant(tenant, for: account).createdAt)
         let flows = try await flows(ofTenant: tenant, in: days)
             .filter { $0.flow.day >= first && (includesOthers || $0.payer == tenant) }
-        let groups = try await groups(of: Set(flows.map(Endpoints.init)), since: days.lowerBound.start)
+        let groups = try await groups(of: Set(flows.map(Endpoints.init)), since: start)
         var items: [UsageSummary.Item.Key: (use: Consumption, groups: Set<String>)] = [:]
         for flow in flows {
             let key = UsageSummary.Item.Key(
@@ -59,51 +60,15 @@ extension SelfService {
             days: days,
             items: items.sorted { $0.key.order < $1.key.order }
                 .map { UsageSummary.Item(key: $0.key, use: $0.value.use, groups: $0.value.groups.sorted()) },
-            warnings: try await missingUsage(from: days.lowerBound))
-    }
-
-    /// One sentence for each environment whose index lacks usage of `day` or later.
-    func missingUsage(from day: Day) async throws -> [String] {
-        var warnings: [String] = []
-        for environment in environments {
-            guard let end = try await environment.usage.read({ try $0.missingBefore() }), end > day.start else {
-                continue
-            }
-            warnings.append(
-                "Some usage of '\(environment.name)' before \(Moment(end).text) is missing: it had expired before "
-                    + "this portal read it.")
-        }
-        return warnings
-    }
-
-    /// The flows of all topics, each summed over `days` and dated to the first of them.
-    ///
-    /// - Complexity: Reads all usage of these days, but holds only one day and the sums in memory.
-    func summedFlows(in days: ClosedRange<Day>) async throws -> [TenantFlow] {
-        var all: [TenantFlow] = []
-        for environment in environments {
-            var sums: [Endpoints: Consumption] = [:]
-            for day in days {
-                for flow in try await environment.usage.read({ try $0.flows(of: .all, in: day...day) }) {
-                    let key = Endpoints(environment: environment.name, topic: flow.topic, principal: flow.principal)
-                    sums[key, default: Consumption()] += flow.use
-                }
-            }
-            let flows = sums.map { Flow(day: days.lowerBound, topic: $0.topic, principal: $0.principal, use: $1) }
-            all += try await store.read { try $0.attributed(flows, in: environment.name) }
-        }
-        return all
+            warnings: try await warnings(about: days))
     }
 
     private func groups(of wanted: Set<Endpoints>, since start: Timestamp) async throws -> [Endpoints: [String]] {
+        let topics = Dictionary(grouping: wanted, by: \.environment).mapValues { Set($0.map(\.topic)) }
         var groups: [Endpoints: [String]] = [:]
-        for environment in environments {
-            let topics = Set(wanted.filter { $0.environment == environment.name }.map(\.topic))
-            let contacts = try await environment.usage.read { usage in
-                try topics.flatMap { try usage.contacts(of: .topic($0)) }
-            }
+        for (environment, contacts) in try await usageSources.contacts(ofTopics: topics) {
             for contact in contacts where !contact.group.isEmpty && contact.readAt ?? .none >= start {
-                let key = Endpoints(environment: environment.name, topic: contact.topic, principal: contact.principal)
+                let key = Endpoints(environment: environment, topic: contact.topic, principal: contact.principal)
                 groups[key, default: []].append(contact.group)
             }
         }

@@ -2,13 +2,15 @@
 
 internal import AdminClient
 internal import AdminProtocol
-internal import Logging
+internal import Ledger
 internal import Metering
+internal import Primitives
 internal import Usage
 internal import UsageStore
 
 extension Job {
     package static let usage = Job.inEachEnvironment { await $0.followUsage(of: $1) }
+    package static let usageArchive = Job { await $0.archiveUsage() }
 }
 
 extension PortalWorker {
@@ -16,6 +18,7 @@ extension PortalWorker {
     /// over has reported those offsets itself, which is better, because it knows the producers.
     private static let gapSeconds = 4
     private static let gapCountMax = 10_000
+    private static let archiveSeconds = 2
 
     /// Follows a cluster's usage, and has the brokers count what crashed leaders did not report.
     fileprivate func followUsage(of environment: ClusterEnvironment) async {
@@ -23,12 +26,24 @@ extension PortalWorker {
             group.addTask {
                 await repeating("usage", seconds: 1) {
                     try await awaitFirstAccount()
-                    try await environment.usage.follow { service.logger.warning("\($0)") }
+                    try await service.usageSources.follow(environment.usage) { [store] days in
+                        try await store.read { try $0.handovers(in: environment.name, on: days) }
+                    }
                 }
             }
             group.addTask { await closeGaps(in: environment) }
         }
         try? await environment.usage.close()
+    }
+
+    /// Follows the archive of usage by day, and adds to it what this portal has read.
+    fileprivate func archiveUsage() async {
+        await service.usageSources.start()
+        await repeating("usage archive", seconds: Self.archiveSeconds) {
+            try await awaitFirstAccount()
+            try await service.usageSources.archive(at: .now)
+        }
+        try? await service.usageSources.close()
     }
 
     private func closeGaps(in environment: ClusterEnvironment) async {

@@ -44,9 +44,9 @@ extension APIServer {
         let (export, grouping) = (try call.export(), try call.choice(Statement.Grouping.self, .grouping))
         let statement = try await service.statement(of: tenant, in: month, for: call.account)
         guard let export else { return .first(OK(StatementView(statement, by: grouping ?? .application))) }
+        let rows = export.rows(of: statement.value, under: statement.tariff, warnings: statement.warnings)
         return .second(
-            CSVFile(name: export.fileName("\(tenant)-\(month)"), text: export.header + export.rows(of: statement.value))
-        )
+            CSVFile(name: export.fileName("\(tenant)-\(month)"), text: export.header(under: statement.tariff) + rows))
     }
 
     private func allStatements(_ call: Call) async throws -> Either<OK<AllStatements>, CSVFile> {

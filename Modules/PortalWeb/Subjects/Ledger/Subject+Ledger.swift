@@ -8,7 +8,7 @@ extension Subject {
         routes: \.ledgerRoutes,
         pages: \.ledgerPages,
         jobs: [.bookkeeping],
-        indexedMembers: ["month", "tenant"])
+        indexedMembers: ["endsOn", "month", "tenant"])
 }
 
 extension PagePath {

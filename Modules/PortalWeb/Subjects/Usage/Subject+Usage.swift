@@ -7,7 +7,7 @@ extension Subject {
     static let usage = Subject(
         routes: \.usageRoutes,
         pages: \.costPages,
-        jobs: [.usage])
+        jobs: [.usage, .usageArchive])
 }
 
 extension PagePath {

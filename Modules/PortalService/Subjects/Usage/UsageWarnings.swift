@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import Usage
+internal import UsageStore
+
+extension SelfService {
+    /// Sentences that say which usage of `days` is missing or estimated.
+    func warnings(about days: ClosedRange<Day>) async throws -> [String] {
+        try await usageSources.coverage().flaws(in: days).map { $1.warning(about: $0) }
+    }
+}
+
+extension Coverage.Flaw {
+    func warning(about environment: String) -> String {
+        switch self {
+        case .missing(let end):
+            "Some usage of '\(environment)' before \(Moment(end).text) is missing: it had expired before this portal "
+                + "read it."
+        case .unreachable(let end?):
+            "Usage of '\(environment)' after \(Moment(end).text) is missing: its cluster does not answer."
+        case .unreachable(nil):
+            "All usage of '\(environment)' is missing: its cluster does not answer."
+        case .removed(let end):
+            "Usage of '\(environment)' after \(Moment(end).text) is not counted: the environment was removed from the "
+                + "portal's settings."
+        case .estimated(let days):
+            "Some usage of '\(environment)' on \(days.map(\.description).joined(separator: ", ")) is estimated: a "
+                + "broker failed before it had reported. Its last reads may be missing, and its last writes may be "
+                + "charged to the topic's owner."
+        }
+    }
+}
