@@ -30,7 +30,7 @@ private struct Audit {
     init(_ evidence: TopicEvidence, hours: ClosedRange<Timestamp>) {
         self.evidence = evidence
         self.hours = hours
-        users = Dictionary(evidence.groups.map { ($0.name, evidence.users(of: $0.name)) }) { $1 }
+        users = evidence.usersByGroup
     }
 
     var result: Completeness {
@@ -49,7 +49,7 @@ private struct Audit {
     // MARK: Writes
 
     mutating func addWindows(of partition: PartitionEvidence, _ index: PartitionIndex) {
-        let fates = evidence.groups.map { (group: $0.name, fates: self.fates(of: $0, in: partition, index)) }
+        let fates = fates(in: partition, index)
         // An offset belongs to the latest window that has it. Its records in earlier windows were lost.
         var unclaimed = partition.count.counted
         for window in partition.windows.reversed() {
@@ -98,12 +98,20 @@ private struct Audit {
 
     // MARK: Reads
 
-    private func fates(of group: GroupEvidence, in partition: PartitionEvidence, _ index: PartitionIndex) -> Fates {
-        let own = users[group.name] ?? []
-        let siblings = evidence.groups.filter { $0.name != group.name && !own.isDisjoint(with: users[$0.name] ?? []) }
-        return Fates(
-            in: partition, at: group.positions[index], users: own,
-            siblings: siblings.compactMap { $0.positions[index]?.committed })
+    private func fates(in partition: PartitionEvidence, _ index: PartitionIndex) -> [(group: String, fates: Fates)] {
+        // Only the sibling that is furthest behind matters. Of the two such groups of a user, one is not the group itself.
+        var hindmost: [String: [(committed: Offset, group: String)]] = [:]
+        for group in evidence.groups {
+            guard let committed = group.positions[index]?.committed else { continue }
+            for user in users[group.name] ?? [] {
+                hindmost[user] = Array((hindmost[user, default: []] + [(committed, group.name)]).sorted(by: <).prefix(2))
+            }
+        }
+        return evidence.groups.map { group in
+            let own = users[group.name] ?? []
+            let siblings = own.flatMap { hindmost[$0] ?? [] }.filter { $0.group != group.name }.map(\.committed)
+            return (group.name, Fates(in: partition, at: group.positions[index], users: own, siblings: siblings))
+        }
     }
 
     /// Divides the `recordCount` records at the `stored` offsets of a window among their fates.

@@ -39,7 +39,7 @@ struct Fates {
     /// - Parameters:
     ///   - position: Nil if the group has never committed in the partition.
     ///   - users: The users that commit for the group.
-    ///   - siblings: The committed offsets of the other groups of these users.
+    ///   - siblings: Committed offsets of the other groups of these users, among them the lowest.
     init(in partition: PartitionEvidence, at position: GroupPosition?, users: Set<String>, siblings: [Offset]) {
         var sent = OffsetSet()
         for user in users { sent.formUnion(partition.count.delivered[user] ?? OffsetSet()) }

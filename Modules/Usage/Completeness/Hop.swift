@@ -13,11 +13,11 @@ public struct Hop: Hashable, Sendable {
     public init(_ completeness: Completeness, of evidence: TopicEvidence, leadingTo next: [Contact]?) {
         self.completeness = completeness
         let writers = Set((next ?? []).filter { $0.writtenAt != nil }.map(\.principal))
-        let readings = completeness.total.readings
+        let (readings, users) = (completeness.total.readings, evidence.usersByGroup)
         // An application may have left an old group behind, so the group that has come furthest stands for it.
-        group = evidence.groups.map(\.name).filter { !evidence.users(of: $0).isDisjoint(with: writers) }
+        group = evidence.groups.map(\.name).filter { !users[$0, default: []].isDisjoint(with: writers) }
             .min { readings[$0]?.pending ?? 0 < readings[$1]?.pending ?? 0 }
-        if let group { applications = evidence.users(of: group).intersection(writers).sorted() }
+        if let group { applications = users[group, default: []].intersection(writers).sorted() }
         verdict = completeness.verdict(on: [group.flatMap { readings[$0] }].compactMap { $0 })
         if next != nil, group == nil, verdict != .incomplete { verdict = .unverified }
     }

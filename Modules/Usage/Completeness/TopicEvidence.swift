@@ -12,8 +12,10 @@ public struct TopicEvidence: Sendable {
 
     public init() {}
 
-    /// The users that have committed for a group.
-    func users(of group: String) -> Set<String> { Set(contacts.filter { $0.group == group }.map(\.principal)) }
+    /// The users that have committed for each group.
+    var usersByGroup: [String: Set<String>] {
+        contacts.reduce(into: [:]) { $0[$1.group, default: []].insert($1.principal) }
+    }
 }
 
 public struct PartitionEvidence: Sendable {

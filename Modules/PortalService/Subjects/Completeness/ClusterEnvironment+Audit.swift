@@ -33,9 +33,10 @@ extension ClusterEnvironment {
 
     /// Audits the hours that overlap `times`.
     ///
-    /// - Parameter shows: Whether to include a group.
+    /// - Parameter shows: Chooses among the groups those to include.
     func audit(
-        _ topic: String, in times: ClosedRange<Timestamp>, groups shows: (String) async throws -> Bool = { _ in true }
+        _ topic: String, in times: ClosedRange<Timestamp>,
+        groups shows: ([GroupEvidence]) async throws -> [GroupEvidence] = { $0 }
     ) async throws -> TopicAudit {
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
         else { throw TenancyRefusal.notFound("topic", name: topic) }
@@ -43,9 +44,7 @@ extension ClusterEnvironment {
         let reportedUntil = Timestamp.now.advanced(byMilliseconds: -(await reportDelay(of: description)))
         var evidence = try await evidence(of: description, since: times.lowerBound)
         evidence = await auditMemory.settle(evidence, of: description.topicID, reportedUntil: reportedUntil)
-        for (index, group) in evidence.groups.enumerated().reversed() where try await !shows(group.name) {
-            evidence.groups.remove(at: index)
-        }
+        evidence.groups = try await shows(evidence.groups)
         var completeness = Completeness(of: evidence, in: times)
         // In a compacted log, an offset without a record need not be a marker.
         let isCompacted = description.configs.contains { $0.name == "cleanup.policy" && $0.value != "delete" }

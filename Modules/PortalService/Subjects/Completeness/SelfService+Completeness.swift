@@ -80,8 +80,9 @@ extension SelfService {
     private func audit(
         _ view: TopicView, in times: ClosedRange<Timestamp>, for account: Account
     ) async throws -> TopicAudit {
-        try await environment(view.topic.environment).audit(view.topic.name, in: times) { group in
-            view.role != nil ? true : try await store.read { try $0.isMember(account, of: group) }
+        try await environment(view.topic.environment).audit(view.topic.name, in: times) { groups in
+            guard view.role == nil else { return groups }
+            return try await store.read { rows in try groups.filter { try rows.isMember(account, of: $0.name) } }
         }
     }
 }
