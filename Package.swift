@@ -110,9 +110,9 @@ let modules: [Target] = [
     module("Governance", .on, ["Primitives"]),
     module(
         "Tenancy", .off, ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "OrderedCollections"]),
-    module("Metering", .on, ["Primitives", "DequeModule"]),
-    module("Usage", .on, ["Primitives", "Text", "Metering"]),
-    module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage"]),
+    module("Metering", .on, ["Primitives", "Governance", "DequeModule"]),
+    module("Usage", .on, ["Primitives", "Text", "Metering", "OrderedCollections"]),
+    module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
     module("Consensus", .off, ["Primitives"]),
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),
@@ -208,8 +208,8 @@ let modules: [Target] = [
     module(
         "UsageStore", .on,
         [
-            "Primitives", "AdminProtocol", "Metering", "Usage", "AdminClient", "MyelinClient", "TopicLog", "Tables",
-            "GRDB",
+            "Primitives", "Text", "Cryptography", "RecordBatch", "AdminProtocol", "Metering", "Usage", "AdminClient",
+            "MyelinClient", "TopicLog", "Tables", "GRDB",
         ]),
     module("PortalAPI", .off, ["Primitives", "Text", "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry"]),
     module(
@@ -376,7 +376,7 @@ let unitTests: [Target] = [
             "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
         ]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
-    tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore"]),
+    tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),
     tests(
         "Portal",
         [

@@ -37,7 +37,9 @@ public struct TopicTally: Sendable {
 
     /// To be added to the stored flows.
     public var flows: [Flow] {
-        uses.map { Flow(day: Day($0.since), topic: count.topic.name, principal: $0.principal, since: $0.since, use: $1) }
+        uses.map {
+            Flow(day: Day($0.since), topic: count.topic.name, principal: $0.principal, since: $0.since, use: $1)
+        }
     }
 
     public var contacts: [Contact] { Array(touched.values) }

@@ -24,7 +24,9 @@ public final class UsageSources: Sendable {
             try await copy.read(file, body)
         }
 
-        func stretches() async throws -> [Stretch] { try await read { [environment] in try $0.stretches(of: environment) } }
+        func stretches() async throws -> [Stretch] {
+            try await read { [environment] in try $0.stretches(of: environment) }
+        }
     }
 
     /// An open day is uploaded again after this long for each of its parts, so that large clusters do it seldom.
@@ -150,7 +152,9 @@ public final class UsageSources: Sendable {
             let (file, isCurrent) = try await follower.stored()
             indexes.append(Index(environment: name, copy: follower.copy, file: file, isUnreachable: !isCurrent))
         }
-        for (name, copy) in removed { indexes.append(Index(environment: name, copy: copy, file: try await copy.stored())) }
+        for (name, copy) in removed {
+            indexes.append(Index(environment: name, copy: copy, file: try await copy.stored()))
+        }
         return indexes
     }
 

@@ -63,6 +63,14 @@ def consume(config, topic, group):
     consumer.close()
 
 
+def shift_clock(node, moment, folder):
+    """Makes it `moment` for the node from its next start."""
+    source, library = Path(__file__).with_name("shifted_clock.c"), folder / "shifted_clock.so"
+    shift = int(moment.timestamp() - time.time())
+    subprocess.run(["gcc", "-shared", "-fPIC", f"-DSHIFT_SECONDS={shift}", source, "-o", library], check=True)
+    node.environment["LD_PRELOAD"] = str(library)
+
+
 class Company:
     """`sales` writes orders, `reports` reads them, and a user without a tenant writes a topic without an owner."""
 
@@ -104,10 +112,7 @@ class Company:
     def restart_at(self, moment, folder):
         node = self.portal.node
         node.stop()
-        source, library = Path(__file__).with_name("shifted_clock.c"), folder / "shifted_clock.so"
-        shift = int(moment.timestamp() - time.time())
-        subprocess.run(["gcc", "-shared", "-fPIC", f"-DSHIFT_SECONDS={shift}", source, "-o", library], check=True)
-        node.environment["LD_PRELOAD"] = str(library)
+        shift_clock(node, moment, folder)
         node.start()
 
 

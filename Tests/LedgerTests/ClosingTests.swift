@@ -55,7 +55,7 @@ struct ClosingTests {
         }
     }
 
-    @Test("a deleted tenant gets its last statement, and is then forgotten")
+    @Test("a deleted tenant gets its last statement, and no further one")
     func deletion() throws {
         var world = try LedgerWorld()
         world.use("pay.orders", as: "ads.app") { $0.read.byteCount = 1 << 40 }
@@ -68,9 +68,7 @@ struct ClosingTests {
             #expect(try world.outdatedPayers.isEmpty)
             try world.close(month, attempt: "a")
         }
-        #expect(try world.outdatedPayers == ["ads"])
-        try world.decide { draft, _ in try draft.notePayer("ads") }
-        #expect(try world.rows.payer("ads") == nil)
+        #expect(try world.statements(of: month.advanced(by: 1)).isEmpty)
         let bill = try #require(try world.statements(of: month).first?.statement.bill)
         #expect((bill.tenant, bill.costCentre, bill.sum) == ("ads", "1", 4_096))
     }
@@ -118,7 +116,7 @@ struct ClosingTests {
 extension LedgerWorld {
     fileprivate var outdatedPayers: [String] {
         get throws {
-            Payer.outdated(try rows.all(Payer.self), of: try rows.all(Tenant.self), in: try rows.books(at: now))
+            Payer.outdated(try rows.all(Payer.self), of: try rows.all(Tenant.self))
         }
     }
 

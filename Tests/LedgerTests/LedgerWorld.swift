@@ -58,13 +58,16 @@ struct LedgerWorld {
     mutating func decide<Answer>(_ body: (inout Draft<JSONRows>, _ root: Account) throws -> Answer) throws -> Answer {
         var draft = Draft(rows, at: now)
         let answer = try body(&draft, root)
+        try draft.endTenures(since: rows)
         try rows.apply(draft)
         return answer
     }
 
     /// Adds usage of today.
     mutating func use(_ topic: String, as principal: String, _ change: (inout Consumption) -> Void) {
-        flows.append(Flow(day: Day(now), topic: topic, principal: principal))
+        let handovers = try? rows.handovers(in: "production", on: Day(now)...Day(now))
+        let since = handovers?.since(topic: topic, principal: principal, at: now)
+        flows.append(Flow(day: Day(now), topic: topic, principal: principal, since: since))
         change(&flows[flows.count - 1].use)
     }
 
@@ -78,7 +81,7 @@ struct LedgerWorld {
         if tariff.isClosed {
             return try rows.storedBills(of: month).map { try rows.storedStatement(of: $0.tenant, under: tariff) }
         }
-        return try rows.bills(for: flows.readings, tenants: Self.tenants, under: tariff)
+        return try rows.bills(for: flows.readings, tenants: try rows.all(Payer.self).map(\.id), under: tariff)
             .map { (Statement($0, of: flows), DailyCosts($0, of: flows)) }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Foundation
+import GRDB
 import Metering
 import Primitives
 import Testing
@@ -28,20 +29,28 @@ private func report(ofHour hour: Int64) -> UsageReport {
         ])
 }
 
-private func withIndex(_ body: (UsageIndex) async throws -> Void) async throws {
+/// Gives `body` the path of a file that does not exist yet.
+func withFile(_ body: (String) async throws -> Void) async throws {
     let folder = FileManager.default.temporaryDirectory.appending(path: "myelin-usage-\(UUID().uuidString)")
     try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(at: folder) }
-    let index = try UsageIndex(path: folder.path + "/usage.sqlite")
-    try await body(index)
-    try index.close()
+    try await body(folder.path + "/usage.sqlite")
+}
+
+private func withIndex(_ body: (UsageIndex) async throws -> Void) async throws {
+    try await withFile { path in
+        let index = try UsageIndex(path: path)
+        try await body(index)
+        try index.close()
+    }
 }
 
 extension UsageIndex {
     /// Reads on, as after a restart, in a topic that holds one report for each of these hours.
-    fileprivate func follow(_ hours: Range<Int64>, of topicID: String = "one") async throws {
+    fileprivate func follow(_ hours: Range<Int64>, of topicID: String = "one", archived: [Stretch] = []) async throws {
         var reader = try await UsageReader(
             self, of: topicID, holding: Offset(hours.lowerBound)..<Offset(hours.upperBound))
+        reader.archived = archived
         for hour in reader.position.rawValue..<hours.upperBound {
             let report = report(ofHour: hour)
             try reader.add(report.encoded(), at: Offset(hour), storedAt: report.time)
@@ -91,6 +100,44 @@ struct UsageIndexTests {
             #expect(try await index.recordsByDay(of: .principal("sales.shop")) == [50, 20])
             #expect(try await index.read { try $0.missingBefore() } == report(ofHour: 48).time)
             #expect(try await index.read { try $0.gaps() } == [])
+        }
+    }
+
+    @Test("a new index continues a day from where the archive has it, when the day's first reports have expired")
+    func continuation() async throws {
+        try await withIndex { index in
+            let times = firstDay.start...report(ofHour: 9).time
+            let archived = [Stretch(environment: "dev", source: "one", day: firstDay, times: times, digest: "a")]
+            try await index.follow(5..<12, archived: archived)
+            #expect(try await index.recordsByDay(of: .principal("sales.shop")) == [20])
+            let coverage = Coverage(
+                of: try await index.read { try $0.stretches(of: "dev") } + archived, configured: ["dev"])
+            #expect(coverage.stretches.filter { $0.day == firstDay }.map(\.digest) == ["a", nil])
+            #expect(coverage.flaws(in: firstDay...firstDay).isEmpty)
+        }
+    }
+
+    @Test("a file of the first layout keeps its days")
+    func firstLayout() async throws {
+        try await withFile { path in
+            let index = try UsageIndex(path: path)
+            try await index.follow(0..<30)
+            try index.close()
+            try await DatabaseQueue(path: path).write { database in
+                try database.execute(
+                    sql: """
+                        CREATE TABLE old AS SELECT * FROM flows;
+                        ALTER TABLE old DROP COLUMN since;
+                        DROP TABLE flows;
+                        ALTER TABLE old RENAME TO flows;
+                        CREATE INDEX flows_of_principal ON flows (day, principal);
+                        PRAGMA user_version = 1;
+                        """)
+            }
+            let converted = try UsageIndex(path: path)
+            try await converted.follow(30..<31)
+            #expect(try await converted.recordsByDay(of: .principal("sales.shop")) == [240, 70])
+            try converted.close()
         }
     }
 

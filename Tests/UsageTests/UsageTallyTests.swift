@@ -24,6 +24,7 @@ private struct Books {
     var tally = UsageTally()
     var flows: [Flow] = []
     var count: TopicCount?
+    var estimatedDays: Set<Day> = []
     private var sequence: Int64 = 0
 
     init(resumedAt: Timestamp? = nil) { tally = UsageTally(resumedAt: resumedAt) }
@@ -43,7 +44,10 @@ private struct Books {
 
     mutating func add(_ report: UsageReport, storedAt: Timestamp = noon) {
         tally.add(report, storedAt: storedAt)
-        for changed in tally.takeChanges().topics { (flows, count) = (flows + changed.flows, changed.count) }
+        for changed in tally.takeChanges().topics {
+            (flows, count) = (flows + changed.flows, changed.count)
+            estimatedDays.formUnion(changed.estimatedDays)
+        }
     }
 }
 
@@ -59,6 +63,25 @@ struct UsageTallyTests {
         books.add(fact(10..<25, epoch: 1, .recounted))
         books.add(fact(10..<25, epoch: 1, .recounted))
         #expect(books.partition?.gaps == [] && books.records(of: "sales.shop") == 30)
+    }
+
+    @Test("a day is estimated after a crash, and not after an orderly change of leader", arguments: [true, false])
+    func estimate(isCrash: Bool) {
+        var books = Books()
+        books.add(fact(0..<10, isCrash ? .counted : .last))
+        books.add(fact(10..<12, epoch: 1))
+        #expect(books.estimatedDays == (isCrash ? [Day(noon)] : []))
+    }
+
+    @Test("a flow begins at the latest handover of its topic or its user")
+    func handovers() {
+        var books = Books()
+        let times = [-2, -1, 1].map { noon.advanced(byMilliseconds: $0) }
+        books.tally.handovers.add(topic: orders.name, at: times[0])
+        books.tally.handovers.add(prefix: "bi.", at: times[1])
+        books.tally.handovers.add(prefix: "sales.", at: times[2])
+        books.add(fact(0..<10, by: "bi.load"))
+        #expect(books.flows.map(\.principal) == ["bi.load", ""] && books.flows.map(\.since) == [times[1], times[0]])
     }
 
     @Test("with several producers, recounted records have none")

@@ -56,7 +56,8 @@ public struct Coverage: Sendable {
     /// The flaws that affect `days`: those of the configured environments in their order, then those of removed ones.
     public func flaws(in days: ClosedRange<Day>) -> [(environment: String, flaw: Flaw)] {
         let successors = Dictionary(
-            candidates.filter { configured.contains($0.environment) }.map { ($0.source, $0.environment) }) { $1 }
+            candidates.filter { configured.contains($0.environment) }.map { ($0.source, $0.environment) }
+        ) { $1 }
         func currentName(_ stretch: Stretch) -> String {
             configured.contains(stretch.environment)
                 ? stretch.environment : successors[stretch.source] ?? stretch.environment

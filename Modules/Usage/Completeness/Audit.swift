@@ -104,7 +104,8 @@ private struct Audit {
         for group in evidence.groups {
             guard let committed = group.positions[index]?.committed else { continue }
             for user in users[group.name] ?? [] {
-                hindmost[user] = Array((hindmost[user, default: []] + [(committed, group.name)]).sorted(by: <).prefix(2))
+                hindmost[user] = Array(
+                    (hindmost[user, default: []] + [(committed, group.name)]).sorted(by: <).prefix(2))
             }
         }
         return evidence.groups.map { group in

@@ -18,7 +18,9 @@ package final class ArchiveIndex: Sendable {
     package init(path: String) throws {
         pool = try .copy(at: path)
         try pool.write { database in
-            if try Int.fetchOne(database, sql: "PRAGMA user_version") != Self.layout { try Self.clear(database, for: "") }
+            if try Int.fetchOne(database, sql: "PRAGMA user_version") != Self.layout {
+                try Self.clear(database, for: "")
+            }
         }
     }
 
@@ -159,6 +161,7 @@ package struct ArchiveRows {
 
     private func column(_ name: String, of stretch: Stretch) throws -> Int? {
         try Int.fetchOne(
-            database.cachedStatement(sql: "SELECT \(name) FROM stretches WHERE digest = ?"), arguments: [stretch.digest])
+            database.cachedStatement(sql: "SELECT \(name) FROM stretches WHERE digest = ?"), arguments: [stretch.digest]
+        )
     }
 }

@@ -68,7 +68,8 @@ final class UsageArchive: Sendable {
         let target = InternalTopic.portalUsage.firstPartition
         let deliveries = try await producer.send(
             records.map {
-                ProducerRecord(topic: target.topic, partition: target.partition, key: SharedBytes($0.key), value: $0.value)
+                ProducerRecord(
+                    topic: target.topic, partition: target.partition, key: SharedBytes($0.key), value: $0.value)
             })
         for delivery in deliveries { _ = try await delivery.position() }
         try await catchUp()

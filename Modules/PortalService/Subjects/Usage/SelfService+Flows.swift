@@ -13,7 +13,10 @@ extension SelfService {
         let tenant = Payer.tenantName(of: payer)
         let prefixes = NameClaim.topicPrefixes(of: tenant)
         let (owned, tenures) = try await store.read {
-            (try $0.all(OwnedTopic.self, where: "tenant", is: tenant), try $0.all(Tenure.self, where: "tenant", is: tenant))
+            (
+                try $0.all(OwnedTopic.self, where: "tenant", is: tenant),
+                try $0.all(Tenure.self, where: "tenant", is: tenant)
+            )
         }
         let held: [(environment: String, topic: String)] =
             owned.map { ($0.environment, $0.name) }
