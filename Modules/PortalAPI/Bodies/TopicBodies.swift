@@ -139,11 +139,14 @@ package struct TopicItem: APIBody {
     package var classification: OwnedTopic.Classification
     package var environment: String
     package var state: ProvisioningState
+    /// The masked fields that match no field of the latest schemas; absent if there are none, and in lists.
+    package var unmatchedMaskedFields: [String]?
 
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
-        environment: String, state: ProvisioningState
+        environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil
     ) {
+        self.unmatchedMaskedFields = unmatchedMaskedFields
         self.name = name
         self.tenant = tenant
         self.owner = owner
@@ -155,7 +158,7 @@ package struct TopicItem: APIBody {
 
     package static let example = TopicItem(
         name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
-        classification: .internal, environment: "production", state: .ready)
+        classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"])
     package static let schemaName = "Topic"
 }
 
@@ -171,12 +174,16 @@ package struct TopicDetails: APIBody {
     package var live: LiveView?
     /// The access granted to other tenants. Empty unless the caller is a member of the owner.
     package var access: [AccessView]
+    /// The masked fields that match no field of the latest schemas; absent if there are none.
+    package var unmatchedMaskedFields: [String]?
 
     package init(
         name: String, tenant: String, owner: String, contact: String, description: String,
         classification: OwnedTopic.Classification, maskedFields: [String], environment: String,
-        state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView]
+        state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView],
+        unmatchedMaskedFields: [String]? = nil
     ) {
+        self.unmatchedMaskedFields = unmatchedMaskedFields
         self.name = name
         self.tenant = tenant
         self.owner = owner
@@ -194,7 +201,8 @@ package struct TopicDetails: APIBody {
     package static let example = TopicDetails(
         name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
         description: "Orders as they come in", classification: .internal, maskedFields: ["email"],
-        environment: "production", state: .ready, role: .developer, live: .example, access: [.example])
+        environment: "production", state: .ready, role: .developer, live: .example, access: [.example],
+        unmatchedMaskedFields: ["emial"])
 }
 
 package struct LiveView: APIBody {

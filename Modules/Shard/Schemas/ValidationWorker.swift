@@ -15,6 +15,8 @@ actor ValidationWorker {
         let partition: PartitionIndex
         let registry: any SchemaRegistryPort
         let receivedAt: Timestamp
+        /// The producer's.
+        let rights: SchemaRights
         /// Half of the time after which clients usually give up a request.
         let deadline = ContinuousClock.now + .seconds(15)
     }
@@ -74,7 +76,7 @@ actor ValidationWorker {
     ) async throws(RecordsError) -> Outcome? {
         var outcome = Outcome()
         var turnStart = ContinuousClock.now
-        var validator = RecordValidator(job.settings.requirements, image: image, at: job.receivedAt)
+        var validator = RecordValidator(job.settings.requirements, image: image, at: job.receivedAt, for: job.rights)
         var invalid = InvalidRecords(batchByteCount: job.batch.batch.bytes.count)
         var letters: DeadLetters?
         var records = try Records(job.batch.batch, using: codecs.decompressor)

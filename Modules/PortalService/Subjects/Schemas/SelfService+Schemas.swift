@@ -161,12 +161,12 @@ extension RegistryClient {
 }
 
 extension StoredRows {
-    /// The applications with granted access, then the owner's own, which may use every topic with their prefix.
+    /// The applications with granted access, then the owner's own, which may use every topic of their tenant.
     fileprivate func users(of topic: OwnedTopic, thatMay operation: TopicAccess.Operation) throws -> [TopicUser] {
         let granted = try access(to: topic).filter { $0.operation == operation && $0.state != .removing }
             .compactMap { try find(ClientApplication.self, ClientApplication.id(topic.environment, $0.application)) }
         let own = try all(ClientApplication.self, where: "tenant", is: topic.tenant).filter {
-            $0.environment == topic.environment && topic.name.hasPrefix("\($0.tenant).") && !granted.contains($0)
+            $0.environment == topic.environment && !granted.contains($0)
         }
         return try (granted + own).filter { $0.state != .removing }.map {
             TopicUser(application: $0.user, tenant: $0.tenant, contact: try find(Tenant.self, $0.tenant)?.contact ?? "")

@@ -79,7 +79,7 @@ extension PortalPages {
         about.value = topic.description
         var masked = FormField.text(
             "maskedFields", "Fields that the portal hides", visit.values,
-            help: "Names in JSON events, with commas between them, for example email, phone.")
+            help: "Names or paths, with commas between them, for example email, customer.phone.")
         masked.value = topic.maskedFields.joined(separator: ", ")
         return FormView(
             heading: "Edit \(topic.name)", action: href(.editTopic(topic.name), in: topic.environment),
@@ -100,7 +100,7 @@ extension PortalPages {
         edit.description = visit.values["description"]
         edit.classification = OwnedTopic.Classification(rawValue: visit.values["classification"])
         edit.maskedFields = visit.values["maskedFields"].split(separator: ",")
-            .map { String($0.filter { !$0.isWhitespace }) }.filter { !$0.isEmpty }
+            .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
         return try await submit(form, at: .topics) {
             let topic = try await service.updateTopic(
                 try visit.part("topic"), in: visit.environment, edit, by: visit.account)

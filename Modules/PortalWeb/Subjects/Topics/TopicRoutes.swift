@@ -72,14 +72,23 @@ extension APIServer {
 
     private func topic(_ call: Call) async throws -> OK<TopicDetails> {
         let view = try await service.topic(call.path("topic"), in: call.query(.environment), for: call.account)
-        return OK(TopicDetails(view), version: try view.topic.version())
+        var details = TopicDetails(view)
+        details.unmatchedMaskedFields = await unmatchedMasks(of: view.topic, for: call)
+        return OK(details, version: try view.topic.version())
     }
 
     private func editTopic(_ call: Call, _ edit: TopicChange) async throws -> OK<TopicItem> {
         let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
         let topic = try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).updateTopic(
             name, in: environment, edit.edit, by: call.account)
-        return OK(TopicItem(topic), version: try topic.version())
+        var item = TopicItem(topic)
+        if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
+        return OK(item, version: try topic.version())
+    }
+
+    private func unmatchedMasks(of topic: OwnedTopic, for call: Call) async -> [String]? {
+        let names = await service.unmatchedMasks(of: topic, for: call.account)
+        return names.isEmpty ? nil : names
     }
 
     private func checkEdit(_ call: Call, _ edit: TopicChange) async throws -> OK<TopicCheck> {
