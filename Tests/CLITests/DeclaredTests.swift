@@ -40,15 +40,15 @@ struct DeclaredTests {
             - name: pay.orders
               partitions: 12
               settings: {retention.ms: null, cleanup.policy: [compact, delete]}
-            applications: [pay.yes, pay.0123]
+            applications: [pay.yes, pay.null]
             """, ["--undeclared"])
         #expect(run.status == .changes, "\(run.errors)")
         #expect(
             run.output == """
                 + application pay.yes
                     gets its key by: myelin app rotate pay.yes
-                + application pay.0123
-                    gets its key by: myelin app rotate pay.0123
+                + application pay.null
+                    gets its key by: myelin app rotate pay.null
                 ~ topic pay.orders
                     partitions      6 → 12
                     retention.ms    604800000 (7d 00h) → unset
@@ -56,6 +56,7 @@ struct DeclaredTests {
                 3 changes; nothing is done yet
                   in no file: member ann@example.com of pay
                   in no file: member bob@example.com of pay
+                  in no file: application pay.drifted
 
                 """)
     }
@@ -75,6 +76,16 @@ struct DeclaredTests {
             ("topics:\n- orders\n", "whose topic 'orders' is"),
             ("topics:\n\t- pay.a\n", ":2: this is not valid YAML"), ("applications: [billing]\n", "lacks its tenant"),
             ("tenants:\n- {name: pay, members: {a@b.c: boss}}\n", "one of viewer, developer, admin, not 'boss'"),
+            (
+                "tenants:\n- name: pay\n  members:\n    a@b.c: admin\n    A@b.c: viewer\n",
+                ":5: member 'a@b.c' is declared"
+            ),
+            ("topics:\n- {name: pay.a, settings: {retention.ms: 1, Retention.ms: 2}}\n", "'retention.ms' is declared"),
+            (
+                "topics:\n- {name: pay.a, settings: {cleanup.policy: []}}\n",
+                ":2: cleanup.policy cannot be set to nothing"
+            ),
+            ("applications:\n- {name: pay.ab, program: flink}\n", ":2: 'program' has to be one of client, "),
             ("access:\n- {application: pay.x, topic: shop.y}\n", ":2: an access lacks 'purpose'"),
         ])
     func mistakes(file: String, message: String) async throws {
@@ -89,6 +100,18 @@ struct DeclaredTests {
         arguments: [
             ("topics: [{name: pay.orders, partitions: 3}]", "has 6 partitions, and their number never falls"),
             ("topics: [{name: packages, owner: pay}]", "the cluster has no topic 'packages'"),
+            ("applications: [pay.order_service]", "application pay.order_service: 'name' has to have"),
+            ("tenants: [sales, data.team]", "tenant data.team: 'name' has to have"),
+            ("tenants: [{name: sales, contact: \"a\\tb\"}]", "'contact' has line breaks or control characters"),
+            (
+                "tenants: [{name: sales, members: {bob: viewer}}]",
+                "member bob of sales: 'email' is not an email address"
+            ),
+            ("tenants: [{name: sales, members: {ann@example.com: viewer}}]", "'sales' would have no administrator"),
+            (
+                "{tenants: [ab], applications: [ab.cd], access: [{application: ab.cd, topic: pay.orders, purpose: ' '}]}",
+                "'purpose' is missing"
+            ),
             ("topics: [shop.carts]", "there is no tenant 'shop' that you belong to"),
             ("topics: [{name: pay.orders, owner: shop}]", "only an administrator of the platform"),
             (
@@ -97,11 +120,11 @@ struct DeclaredTests {
             ),
             ("access: [{application: pay.x, topic: pay.orders, purpose: y}]", "there is no application 'pay.x'"),
             (
-                "{applications: [pay.x], access: [{application: pay.x, topic: pay.orders, purpose: y}]}",
+                "{applications: [pay.xy], access: [{application: pay.xy, topic: pay.orders, purpose: y}]}",
                 "needs no access"
             ),
             (
-                "{applications: [pay.x], access: [{application: pay.x, topic: a.b, purpose: y}]}",
+                "{applications: [pay.xy], access: [{application: pay.xy, topic: a.b, purpose: y}]}",
                 "there is no topic 'a.b'"
             ),
         ])
@@ -128,9 +151,39 @@ struct DeclaredTests {
                 portal.calls == [
                     .init(
                         what: "POST tenants/pay/topics",
-                        body: #"{"environment": "production", "name": "pay.big", "partitions": 50}"#),
+                        body:
+                            #"{"environment": "production", "maskedFields": ["email"], "name": "pay.big", "partitions": 50}"#
+                    ),
                     .init(what: "PATCH topics/pay.orders", body: #"{"description": "All"}"#),
                 ])
+        }
+    }
+
+    @Test("an administrator steps down last, and access waits for a topic that has to be approved")
+    func order() async throws {
+        let run = try await plan(
+            """
+            tenants: [{name: sales, members: {ann@example.com: viewer, "Group: Leads": admin}}]
+            applications: [sales.daily]
+            topics: [pay.big]
+            access: [{application: sales.daily, topic: pay.big, purpose: Sums}]
+            """)
+        #expect(
+            run.output.split(separator: "\n").filter { !$0.hasPrefix(" ") } == [
+                "+ tenant sales", "+ member group:leads of sales", "+ application sales.daily", "? topic pay.big",
+                "… access of sales.daily to pay.big: read", "~ member ann@example.com of sales",
+                "5 changes; nothing is done yet",
+            ], "\(run.errors)")
+    }
+
+    @Test("access rules that differ from what the portal wants are shown, and repaired")
+    func drift() async throws {
+        try await ScriptedPortal.with { portal in
+            let run = await portal.myelin(["apply", "-f", "-"], input: "applications: [pay.drifted]")
+            #expect(
+                run.output == "~ access rules of pay.drifted\n    add: allow read on topic a.b\n1 change made\n",
+                "\(run.errors)")
+            #expect(portal.calls.map(\.what) == ["POST tenants/pay/access-rules/repair"])
         }
     }
 
@@ -141,7 +194,8 @@ struct DeclaredTests {
         let below = folder.appending(path: "teams")
         try FileManager.default.createDirectory(at: below, withIntermediateDirectories: true)
         for (path, text) in [
-            ("a.yaml", "applications: [pay.a]"), ("teams/b.YML", "applications: [pay.b]"), ("notes.txt", "no: [yaml"),
+            ("a.yaml", "applications: [pay.one]"), ("teams/b.YML", "applications: [pay.two]"),
+            ("notes.txt", "no: [yaml"),
         ] {
             try Data(text.utf8).write(to: folder.appending(path: path))
         }
@@ -149,7 +203,7 @@ struct DeclaredTests {
             let run = await portal.myelin(["plan", "-f", folder.path, "--output", "json"])
             #expect(run.status == .changes, "\(run.errors)")
             let subjects = (run.json?["changes"] as? [NSDictionary])?.compactMap { $0["subject"] as? String }
-            #expect(subjects == ["application pay.a", "application pay.b"])
+            #expect(subjects == ["application pay.one", "application pay.two"])
         }
     }
 }

@@ -29,7 +29,15 @@ final class ScriptedPortal: Sendable {
         "tenants/pay/members": """
         {"items": [{"email": "ann@example.com", "role": "developer"}, {"email": "bob@example.com", "role": "admin"}]}
         """,
-        "tenants/pay/applications": #"{"items": []}"#,
+        "tenants/pay/applications": """
+        {"items": [{"name": "pay.drifted", "principal": "User:pay.drifted", "tenant": "pay", "environment": "production",
+         "state": "ready", "createdBy": "bob@example.com", "createdAt": "2026-03-01T12:00:00Z"}]}
+        """,
+        "tenants/pay/access-rules": """
+        {"applications": [{"application": "pay.drifted", "missing": ["allow read on topic a.b"], "surplus": [],
+         "extra": [], "unsupported": []}]}
+        """,
+        "POST tenants/pay/access-rules/repair": "{}",
         "topics": #"{"items": []}"#,
         "topics/pay.orders": """
         {"name": "pay.orders", "tenant": "pay", "description": "Orders", "classification": "internal", "maskedFields": [],

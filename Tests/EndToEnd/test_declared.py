@@ -105,3 +105,42 @@ def test_administrators_say_whose_a_topic_is(portal, person):
     for expected in ("2 changes made\n", "nothing to do\n"):
         assert portal.node.myelin("apply", "-f", "-", input=declared, environment=admin).stdout.endswith(expected)
     assert "name: legacy" in portal.node.myelin("export", "heirs", environment=admin).stdout
+
+
+def test_a_lost_topic_is_made_again_with_its_access(portal, person):
+    lena = person("lena@example.com")
+    text = """{tenants: [lost, found], applications: [{name: found.app, program: kafka-streams}], topics: [lost.orders],
+               access: [{application: found.app, topic: lost.orders, purpose: Sums}]}"""
+    lena.apply(text)
+    assert "program: kafka-streams" in lena.myelin("export", "found")
+    portal.node.myelin("topic", "delete", "lost.orders", "--yes")
+    planned = lena.plan(text, status=3)
+    assert "+ topic lost.orders" in planned and "+ access of found.app to lost.orders: read" in planned
+    lena.apply(text)
+    assert lena.plan(text) == "nothing to do\n"
+    assert "lost.orders" in portal.node.myelin("acl", "list", "--user", "found.app").stdout
+    assert "kafka-streams → connect" in lena.apply(text.replace("kafka-streams", "connect"))
+    assert lena.plan(text.replace("kafka-streams", "connect")) == "nothing to do\n"
+
+
+def test_a_name_of_others_and_a_quota_are_found_before_anything_is_done(portal, person):
+    quinn = person("quinn@example.com")
+    portal.node.myelin("topic", "create", "taken.orders")
+    assert "standard input:1: tenant taken" in quinn.apply("tenants: [first, taken]", status=1)
+    quinn.apply("{tenants: [small], topics: [{name: small.old, partitions: 2}]}")
+    assert portal.administrator.call("PUT", "tenants/small/quota", {"partitions": 5}).ok
+    text = "topics: [{name: small.one, partitions: 2}, {name: small.two, partitions: 2}]"
+    assert "would have 6 partitions, and its quota is 5" in quinn.apply(text, status=1)
+    exported = quinn.myelin("export")
+    assert "first" not in exported and "small.one" not in exported
+
+
+def test_a_topic_that_needs_approval_keeps_its_masks(portal, person):
+    mia = person("mia@example.com")
+    portal.node.myelin("policy", "set", "sizes", "partitions=1..2", "--topics", "masked.*")
+    text = "{tenants: [masked], topics: [{name: masked.users, partitions: 3, maskedFields: [email]}]}"
+    assert "? topic masked.users" in mia.apply(text)
+    request = json.loads(mia.myelin("request", "list", "--output", "json"))["requests"][0]
+    assert portal.administrator.post(f"requests/{request['id']}/approve").ok
+    assert portal.administrator.get("topics/masked.users").json()["maskedFields"] == ["email"]
+    assert mia.plan(text) == "nothing to do\n"

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PortalAPI
 import Settings
 
 /// One step that brings the portal in line with what the files declare.
@@ -8,7 +9,7 @@ struct Change: Sendable {
         case create, change
         /// The change needs another person's approval.
         case ask
-        /// Approval has already been requested, so there is nothing to do.
+        /// Another person has to approve this change, or one that it needs, so there is nothing to do yet.
         case wait
     }
 
@@ -28,7 +29,7 @@ struct Change: Sendable {
     /// `topic payments.orders`.
     let subject: String
     var fields: [Field] = []
-    /// The calls to make, in order. If the first one opens a request, the others wait for the next apply.
+    /// The calls to make, in order.
     var calls: [PortalCall]
     /// A call that reports what would prevent the change.
     var check: PortalCall?
@@ -36,6 +37,27 @@ struct Change: Sendable {
     let place: String
     /// What people should know before it is made.
     var notes: [String] = []
+    /// The subject of an earlier change that must have been made, and not only asked for.
+    var prerequisite: String?
+}
+
+extension Change {
+    init(action: Action, subject: String, fields: [Field] = [], call: PortalCall, place: String, notes: [String] = []) {
+        self.init(action: action, subject: subject, fields: fields, calls: [call], place: place, notes: notes)
+    }
+
+    /// A change that is waiting for an open request.
+    init(waitingFor request: RequestView, at place: String) {
+        self.init(
+            action: .wait, subject: request.subject, calls: [], place: place,
+            notes: ["request \(request.id) of \(request.createdBy) is open"])
+    }
+
+    func refusal(_ violation: ViolationView) -> Failure {
+        Failure(
+            "\(place): \(subject): '\(violation.field)' \(violation.rule)",
+            advice: violation.validValue.isEmpty ? [] : ["This would be taken: \(violation.validValue)"])
+    }
 }
 
 extension Change.Field {

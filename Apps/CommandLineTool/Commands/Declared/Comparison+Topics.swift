@@ -4,12 +4,42 @@ import PortalAPI
 import Tenancy
 
 extension Comparison {
-    func change(of topic: DeclaredState.Topic) throws -> Change? {
+    func topicChanges() throws -> [Change] {
+        let changes = try declared.topics.compactMap(change)
+        try checkPartitionQuotas()
+        return changes
+    }
+
+    /// The portal checks each topic alone, so it cannot tell that they exceed a quota together.
+    private func checkPartitionQuotas() throws {
+        var counts: [String: Int] = [:]
+        for topic in known.topics.values {
+            counts[NameClaim.tenant(ofTopic: topic.name) ?? "", default: 0] += topic.live?.partitions ?? 0
+        }
+        for topic in declared.topics {
+            guard let tenant = NameClaim.tenant(ofTopic: topic.name), let limit = known.partitionQuota(of: tenant)
+            else { continue }
+            // The tool does not know the cluster's default, which is at least 1.
+            let added = Int(topic.partitions ?? 1) - (known.topics[topic.name]?.live?.partitions ?? 0)
+            guard added > 0 else { continue }
+            let count = counts[tenant, default: 0] + added
+            guard count <= limit else {
+                throw impossible(
+                    topic.place,
+                    "with topic '\(topic.name)', tenant '\(tenant)' would have \(count) partitions, and its quota is \(limit)",
+                    advice: "Declare fewer, or ask a platform administrator to raise the quota.")
+            }
+            counts[tenant] = count
+        }
+    }
+
+    private func change(of topic: DeclaredState.Topic) throws -> Change? {
         guard let found = known.topics[topic.name] else { return try creation(of: topic) }
         guard found.state != .removing else { throw impossible(topic.place, "topic '\(topic.name)' is being deleted") }
         guard let live = found.live else {
+            let cause = found.state == .requested ? "has not made it yet" : "does not answer"
             throw impossible(
-                topic.place, "the cluster does not say now what topic '\(topic.name)' is like", advice: "Try again.")
+                topic.place, "topic '\(topic.name)' cannot be compared: the cluster \(cause)", advice: "Try again.")
         }
         if let partitions = topic.partitions, partitions < live.partitions {
             throw impossible(
@@ -45,8 +75,9 @@ extension Comparison {
     }
 
     private func creation(of topic: DeclaredState.Topic) throws -> Change {
-        let open = known.requests.first { $0.application == nil && $0.topic == topic.name && $0.state == .open }
-        if let open { return Change(waitingFor: open, "topic \(topic.name)", at: topic.place) }
+        if let request = known.requests["topic \(topic.name)"], request.state == .open {
+            return Change(waitingFor: request, at: topic.place)
+        }
         guard topic.name.hasPrefix("\(topic.owner).") else {
             throw impossible(
                 topic.place,
@@ -57,20 +88,13 @@ extension Comparison {
         let edit = Edit(topic, from: nil)
         let body = NewTopic(
             name: topic.name, partitions: edit.body.partitions, settings: edit.body.settings,
-            description: edit.body.description, classification: edit.body.classification, environment: known.environment
+            description: edit.body.description, classification: edit.body.classification,
+            maskedFields: edit.body.maskedFields, environment: known.environment
         )
-        var change = Change(
+        return Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
             calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],
             check: PortalCall(.post, "tenants", topic.owner, "topics", "check", body: body), place: topic.place)
-        // Fields can be masked only by editing a topic, not when creating it.
-        if let masked = edit.body.maskedFields {
-            change.calls.append(
-                PortalCall(
-                    .patch, "topics", topic.name, query: ["environment": known.environment],
-                    body: TopicChange(maskedFields: masked)))
-        }
-        return change
     }
 }
 

@@ -12,13 +12,20 @@ struct DeclaredState {
     struct Tenant {
         let name: String
         var contact, costCentre: String?
-        /// Roles by email address, in small letters.
-        var members: [(email: String, role: TenantRole)] = []
+        var members: [Member] = []
+        let place: String
+    }
+
+    struct Member {
+        /// An email address or `group:NAME`, as the portal spells it.
+        let name: String
+        let role: TenantRole
         let place: String
     }
 
     struct Application {
         let name: ApplicationName
+        let program: Program?
         let place: String
     }
 
@@ -59,12 +66,13 @@ struct DeclaredState {
             access += try lists["access"]?.list("access").map(Access.init) ?? []
         }
         try Self.checkOnce(tenants.map { ("tenant '\($0.name)'", $0.place) })
+        for tenant in tenants { try Self.checkOnce(tenant.members.map { ("member '\($0.name)'", $0.place) }) }
         try Self.checkOnce(applications.map { ("application '\($0.name)'", $0.place) })
         try Self.checkOnce(topics.map { ("topic '\($0.name)'", $0.place) })
         try Self.checkOnce(access.map { ("\($0)", $0.place) })
     }
 
-    private static func checkOnce(_ things: [(name: String, place: String)]) throws {
+    fileprivate static func checkOnce(_ things: [(name: String, place: String)]) throws {
         var places: [String: String] = [:]
         for (name, place) in things {
             if let other = places.updateValue(place, forKey: name) {
@@ -104,15 +112,17 @@ extension DeclaredState.Tenant {
         self.init(name: name, place: value.place)
         contact = try fields["contact"]?.optionalText("contact")
         costCentre = try fields["costCentre"]?.optionalText("costCentre")
-        for (email, role) in try fields["members"]?.pairs("members") ?? [] {
-            members.append((email.lowercased(), try role.word("role")))
+        members = try (fields["members"]?.pairs("members") ?? []).map { name, role in
+            DeclaredState.Member(name: Rehearsal.name(ofMember: name), role: try role.word("role"), place: role.place)
         }
     }
 }
 
 extension DeclaredState.Application {
     fileprivate init(_ value: FileValue) throws {
-        self.init(name: try value.application(value.item("an application", []).name), place: value.place)
+        let (name, fields) = try value.item("an application", ["program"])
+        self.init(
+            name: try value.application(name), program: try fields["program"]?.word("program"), place: value.place)
     }
 }
 
@@ -136,7 +146,9 @@ extension DeclaredState.Topic {
             }
             return number
         }
-        settings = try fields["settings"]?.pairs("settings").map { try $1.setting($0) } ?? []
+        let written = try fields["settings"]?.pairs("settings") ?? []
+        try DeclaredState.checkOnce(written.map { ("setting '\($0.lowercased())'", $1.place) })
+        settings = try written.map { try $1.setting($0) }
     }
 }
 
@@ -184,6 +196,13 @@ extension FileValue {
         let name = name.lowercased()
         guard !isNull else { return (name, nil) }
         let text = try list(name).map { try $0.text(name) }.joined(separator: ",")
+        // The portal takes empty text for the default, which for cleanup.policy would delete records.
+        guard !text.isEmpty else {
+            guard SettingsTable.topic[name]?.defaultValue == "" else {
+                throw wrong("\(name) cannot be set to nothing", advice: "Write null for the cluster's default.")
+            }
+            return (name, nil)
+        }
         // Pass an unknown setting on: the cluster may be newer than this tool, and will otherwise reject it.
         guard let definition = SettingsTable.topic[name] else { return (name, text) }
         do throws(SettingError) {

@@ -61,7 +61,10 @@ private struct Export: Report {
         .object(
             [
                 ("tenants", tenants.map(\.document)),
-                ("applications", tenants.flatMap(\.applications).map { ["name": .string($0.name)] }),
+                (
+                    "applications",
+                    tenants.flatMap { $0.applications.sorted { $0.key < $1.key }.map(\.value.declaration) }
+                ),
                 ("topics", topics.map(\.document)), ("access", access.map(\.declaration)),
             ].filter { !$0.1.isEmpty }.map { .init($0.0, .array($0.1)) })
     }
@@ -84,6 +87,12 @@ extension KnownState.Tenant {
             "name": .string(facts.name), "contact": .string(facts.contact), "costCentre": .string(facts.costCentre),
             "members": .object(members.map { .init($0.email, .string($0.role.rawValue)) }),
         ])
+    }
+}
+
+extension ApplicationView {
+    fileprivate var declaration: JSONValue {
+        .declaration(["name": .string(name), "program": .optional(program == .client ? nil : program?.rawValue)])
     }
 }
 

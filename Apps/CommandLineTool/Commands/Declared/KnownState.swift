@@ -8,8 +8,8 @@ struct KnownState: Sendable {
     struct Tenant: Sendable {
         var facts: TenantView
         var members: [MemberView]
-        /// The tenant's applications and topics in the selected cluster.
-        var applications: [ApplicationView]
+        /// The tenant's applications, by name, and its topics in the selected cluster.
+        var applications: [String: ApplicationView]
         var topics: [String]
     }
 
@@ -18,9 +18,26 @@ struct KnownState: Sendable {
     var environment: String
     /// The tenants that the account belongs to, by name.
     var tenants: [String: Tenant] = [:]
+    /// What the portal says about creating each of the other declared tenants.
+    var newTenants: [String: TenantCheck] = [:]
+    /// The topics that the files name, and all those of a tenant whose partitions are limited.
     var topics: [String: TopicDetails] = [:]
-    /// These tenants' requests in this cluster that are open, or granted and still in force.
-    var requests: [RequestView] = []
+    /// These tenants' requests in this cluster that are open, or granted and still in force, by subject.
+    var requests: [String: RequestView] = [:]
+    /// How the access rules in the cluster differ from those that the portal wants, by application.
+    var rules: [String: ApplicationRulesView] = [:]
+
+    func partitionQuota(of tenant: String) -> Int64? {
+        (tenants[tenant]?.facts.quota ?? newTenants[tenant]?.quota)?.partitions
+    }
+}
+
+extension RequestView {
+    /// The subject of the change that asks for it.
+    var subject: String {
+        guard let application, let operation else { return "topic \(topic)" }
+        return "access of \(application) to \(topic): \(operation)"
+    }
 }
 
 extension PortalSession {
@@ -44,11 +61,31 @@ extension PortalSession {
             declared.tenants.map(\.name) + declared.applications.map(\.name.tenant) + declared.topics.map(\.owner)
             + declared.access.map(\.application.tenant)
         known.tenants = try await found(names) { try await tenant($0, in: environment) }
-        known.topics = try await found(declared.topics.map(\.name) + declared.access.map(\.topic)) {
-            try await topic($0, in: environment)
+        known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
+            try await callIfServed(PortalCall(.post, "tenant-names", "check", body: NewTenant(name: $0)))
+                ?? TenantCheck(violations: [])
         }
-        known.requests = try await requests(of: known.tenants.keys.sorted(), in: environment)
+        let limited = Set(declared.topics.map(\.owner)).filter { known.partitionQuota(of: $0) != nil }
+        let topics =
+            declared.topics.map(\.name) + declared.access.map(\.topic)
+            + limited.flatMap { known.tenants[$0]?.topics ?? [] }
+        // The topics come first: when the portal finds one gone, it ends the grants for it.
+        known.topics = try await found(topics) { try await topic($0, in: environment) }
+        let requests = try await requests(of: known.tenants.keys.sorted(), in: environment)
+        // A topic that was approved and deleted may have been asked for again.
+        known.requests = Dictionary(requests.map { ($0.subject, $0) }) { $0.state == .open ? $0 : $1 }
+        known.rules = try await rules(of: known.tenants.filter { !$1.applications.isEmpty }.keys, in: environment)
         return known
+    }
+
+    private func rules(
+        of tenants: some Sequence<String>, in environment: String
+    ) async throws -> [String: ApplicationRulesView] {
+        let views = try await found(tenants) { tenant -> AccessRulesView? in
+            try await callIfServed(
+                PortalCall(.get, "tenants", tenant, "access-rules", query: ["environment": environment]))
+        }
+        return Dictionary(views.values.flatMap(\.applications).map { ($0.application, $0) }) { first, _ in first }
     }
 
     func tenant(_ name: String, in environment: String) async throws -> KnownState.Tenant? {
@@ -57,7 +94,9 @@ extension PortalSession {
         let topics: [TopicItem] = try await list("topics", query: ["tenant": name])
         return KnownState.Tenant(
             facts: facts, members: try await list("tenants", name, "members"),
-            applications: applications.filter { $0.environment == environment },
+            applications: Dictionary(applications.filter { $0.environment == environment }.map { ($0.name, $0) }) {
+                $1
+            },
             topics: topics.filter { $0.environment == environment }.map(\.name))
     }
 

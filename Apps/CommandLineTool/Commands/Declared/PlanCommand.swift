@@ -110,11 +110,7 @@ extension PortalSession {
         }
         for (index, check) in checks.sorted(by: { $0.key < $1.key }) {
             let change = changes[index]
-            if let violation = check.violations.first(where: { !$0.isNegotiable }) {
-                throw Failure(
-                    "\(change.place): \(change.subject): '\(violation.field)' \(violation.rule)",
-                    advice: violation.validValue.isEmpty ? [] : ["This would be taken: \(violation.validValue)"])
-            }
+            if let violation = check.violations.first(where: { !$0.isNegotiable }) { throw change.refusal(violation) }
             guard !check.violations.isEmpty else { continue }
             let rules = check.violations.map { "'\($0.field)' \($0.rule)" }.joined(separator: "; ")
             changes[index].action = isAdministrator ? change.action : .ask
@@ -122,14 +118,17 @@ extension PortalSession {
                 "outside the guardrails: \(rules); \(isAdministrator ? "you" : "the administrators of the platform") decide"
             )
         }
-        return changes
+        let undecided = Set(changes.filter { [.ask, .wait].contains($0.action) }.map(\.subject))
+        return changes.map { change in
+            guard let needed = change.prerequisite, undecided.contains(needed) else { return change }
+            return Change(
+                action: .wait, subject: change.subject, calls: [], place: change.place,
+                notes: ["waits until \(needed) is approved; then apply again"])
+        }
     }
 
     fileprivate func make(_ change: Change) async throws {
-        // If the first call only opens a request, there is nothing yet for the later calls to edit.
-        for call in change.action == .ask ? change.calls.prefix(1) : change.calls[...] {
-            try await change.explaining { try await perform(call) }
-        }
+        for call in change.calls { try await change.explaining { try await perform(call) } }
     }
 }
 

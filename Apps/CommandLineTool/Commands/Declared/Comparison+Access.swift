@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PortalAPI
+import Tenancy
+
+// Applications, and what they may do.
+extension Comparison {
+    func change(of application: DeclaredState.Application) throws -> Change? {
+        let (name, place, program) = (application.name, application.place, application.program)
+        guard let found = try found(name, at: place) else {
+            try check(.developer, in: name.tenant, at: place)
+            let change = Change(
+                action: .create, subject: "application \(name)",
+                fields: program.map { [Change.Field("program", from: nil, to: $0.rawValue)] } ?? [],
+                call: .create(name, in: known.environment, as: program), place: place,
+                notes: ["gets its key by: myelin app rotate \(name)"])
+            return try rehearsed(change) {
+                try $0.createApplication(name.name, of: name.tenant, as: program ?? .client)
+            }
+        }
+        let old = found.program ?? .client
+        guard let program, program != old else { return nil }
+        try check(.developer, in: name.tenant, at: place)
+        return Change(
+            action: .change, subject: "application \(name)",
+            fields: [Change.Field("program", from: old.rawValue, to: program.rawValue)],
+            call: PortalCall(
+                .patch, "applications", "\(name)", query: ["environment": known.environment],
+                body: ApplicationChange(program: program)), place: place)
+    }
+
+    func accessChanges() throws -> [Change] {
+        let applications = Set(declared.applications.map { "\($0.name)" })
+        let owners = Dictionary(uniqueKeysWithValues: declared.topics.map { ($0.name, $0.owner) })
+        return try declared.access.compactMap { access in
+            let asked = known.requests["\(access)"]
+            if asked?.state == .approved || access.hasEnded(at: now) { return nil }
+            if let asked { return Change(waitingFor: asked, at: access.place) }
+            try check(.developer, in: access.application.tenant, at: access.place)
+            guard
+                try found(access.application, at: access.place) != nil || applications.contains("\(access.application)")
+            else { throw impossible(access.place, "there is no application '\(access.application)'") }
+            let topic = known.topics[access.topic]
+            guard let owner = owners[access.topic] ?? topic?.tenant, topic?.state != .removing else {
+                throw impossible(access.place, "there is no topic '\(access.topic)'")
+            }
+            return try request(for: access, of: owner)
+        }
+    }
+
+    /// A change for each named application whose access rules in the cluster are not those that the portal wants.
+    func repairs() throws -> [Change] {
+        let named =
+            declared.applications.map { ($0.name, $0.place) } + declared.access.map { ($0.application, $0.place) }
+        var seen: Set<String> = []
+        return try named.compactMap { name, place in
+            guard seen.insert("\(name)").inserted, let rules = known.rules["\(name)"],
+                !rules.missing.isEmpty || !rules.surplus.isEmpty
+            else { return nil }
+            try check(.developer, in: name.tenant, at: place)
+            return Change(
+                action: .change, subject: "access rules of \(name)",
+                call: PortalCall(
+                    .post, "tenants", name.tenant, "access-rules", "repair", query: ["environment": known.environment]),
+                place: place, notes: rules.missing.map { "add: \($0)" } + rules.surplus.map { "remove: \($0)" })
+        }
+    }
+
+    private func found(_ name: ApplicationName, at place: String) throws -> ApplicationView? {
+        let found = known.tenants[name.tenant]?.applications["\(name)"]
+        guard found?.state != .removing else { throw impossible(place, "application '\(name)' is being deleted") }
+        return found
+    }
+
+    /// - Parameter owner: The tenant of the topic; empty if it has none.
+    private func request(for access: DeclaredState.Access, of owner: String) throws -> Change {
+        guard owner != access.application.tenant else {
+            throw impossible(
+                access.place,
+                "\(access.application) needs no access to '\(access.topic)': both are of tenant '\(owner)'")
+        }
+        let decides = role(in: owner) == .admin
+        var change = Change(
+            action: decides ? .create : .ask, subject: "\(access)",
+            call: .access(
+                of: "\(access.application)", to: access.topic, access.operation, purpose: access.purpose,
+                expires: access.expires, in: known.environment), place: access.place,
+            notes: decides ? [] : ["the administrators of \(owner.isEmpty ? "the platform" : owner) decide"])
+        if known.topics[access.topic] == nil { change.prerequisite = "topic \(access.topic)" }
+        return try rehearsed(change) { try $0.requestAccess(access.operation, purpose: access.purpose) }
+    }
+}
