@@ -179,7 +179,3 @@ struct PolicyTests {
 extension TopicPolicy {
     fileprivate func named(_ name: String) -> TopicPolicy { TopicPolicy(name: name, topics: topics, rules: rules) }
 }
-
-extension Result {
-    fileprivate var refusal: Failure? { if case .failure(let refusal) = self { refusal } else { nil } }
-}
