@@ -2,6 +2,7 @@
 """Accounts that call the API of a node's portal."""
 
 import itertools
+import json
 
 import requests
 from node import Node
@@ -49,6 +50,11 @@ class Portal:
 
     def account(self):
         return Account(self.address, f"ann-{next(numbers)}@example.com")
+
+    def audit(self, person):
+        """The entries of the audit log that name a person."""
+        found = self.node.myelin("audit", "search", "--user", person, "--output", "json", check=False)
+        return [json.loads(line) for line in found.stdout.splitlines()]
 
     def close(self):
         self.node.close()

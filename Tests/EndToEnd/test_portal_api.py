@@ -177,6 +177,16 @@ def body_of(document, operation, world):
     return body
 
 
+def path_of(path, operation, world, actor):
+    """A path of the document, with names that there are."""
+    real = path.lstrip("/")
+    for parameter in operation.get("parameters", []):
+        if parameter["in"] == "path":
+            name = parameter["name"]
+            real = real.replace(f"{{{name}}}", str(world.thing(name, path, actor)))
+    return real
+
+
 def test_every_route_is_for_those_whom_it_names(portal):
     world = World(portal)
     document = world.admin.get("openapi.json").json()
@@ -184,11 +194,7 @@ def test_every_route_is_for_those_whom_it_names(portal):
     for path, operations in document["paths"].items():
         for method, operation in operations.items():
             for actor, account in world.actors.items():
-                real = path.lstrip("/")
-                for parameter in operation.get("parameters", []):
-                    if parameter["in"] == "path":
-                        name = parameter["name"]
-                        real = real.replace(f"{{{name}}}", str(world.thing(name, path, actor)))
+                real = path_of(path, operation, world, actor)
                 body = body_of(document, operation, world)
                 answer = account.call(method.upper(), real, body)
                 is_let_in = answer.status_code not in (401, 403, 404)
@@ -206,6 +212,35 @@ def test_every_route_is_for_those_whom_it_names(portal):
                     assert answer.status_code == 401 and answer.headers["www-authenticate"] == "Bearer"
     assert not wrong, "\n".join(wrong)
     assert count > 200
+
+
+def test_every_change_is_in_the_audit_log_with_its_person(portal):
+    world = World(portal)
+    # Nobody else has this address, so no entry of another test counts, or is merged with these.
+    person = portal.account()
+    portal.administrator.call("PATCH", f"accounts/{person.email}", {"isPlatformAdmin": True})
+    world.actors["auditee"] = person
+    document = person.get("openapi.json").json()
+    expected = set()
+    for path, operations in document["paths"].items():
+        for method, operation in operations.items():
+            if method == "get" or path.endswith("/check") or operation["x-myelin-role"] == "anybody":
+                continue
+            answer = person.call(
+                method.upper(), path_of(path, operation, world, "auditee"), body_of(document, operation, world))
+            expected.add((f"{method.upper()} /api/v1{path}", "done" if answer.ok else "refused"))
+            if answer.ok:
+                world.known.clear()
+
+    def missing():
+        return expected - {
+            (entry["activity_name"], "done" if entry["status_code"] == "done" else "refused")
+            for entry in portal.audit(person.email)}
+
+    done = {one for one in expected if one[1] == "done"}
+    assert len(done) > 20 and not missing() & done
+    # Refusals are written shortly after their answer.
+    assert eventually(lambda: not missing(), 30), missing()
 
 
 def reference_to_wrong_login(operation, answer):
@@ -409,6 +444,7 @@ def test_tokens_end(portal):
     pipeline = {"headers": {"authorization": f"Bearer {token}"}}
     assert account.get("me", **pipeline).json()["email"] == account.email
     row = next(item for item in account.get("tokens").json()["items"] if item["label"] == "ci")
+    problem(portal.account().call("DELETE", f"tokens/{row['id']}"), 404)
     assert account.call("DELETE", f"tokens/{row['id']}").status_code == 204
     problem(account.get("me", **pipeline), 401)
     assert row.get("expires") is None

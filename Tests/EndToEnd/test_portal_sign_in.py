@@ -13,7 +13,7 @@ from urllib.parse import parse_qs, urlsplit
 
 import pytest
 import requests
-from portal import PASSWORD, Portal
+from portal import PASSWORD, Account, Portal
 from tokens import Provider, base64url, openssl
 
 CLIENT, SECRET = "portal", "the portal's secret"
@@ -28,7 +28,7 @@ class SignInProvider:
         self.certificate, key = folder / "provider.pem", folder / "provider.key"
         openssl("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", str(key), "-out", str(self.certificate),
                 "-days", "2", "-subj", "/CN=provider", "-addext", "subjectAltName=IP:127.0.0.1")
-        self.codes = {}
+        self.codes, self.user_info, self.refusal = {}, {}, None
         provider = self
 
         class Handler(BaseHTTPRequestHandler):
@@ -36,7 +36,9 @@ class SignInProvider:
                 pages = {
                     "/.well-known/openid-configuration": {
                         "issuer": provider.url, "authorization_endpoint": f"{provider.url}/authorize",
-                        "token_endpoint": f"{provider.url}/token", "jwks_uri": f"{provider.url}/keys"},
+                        "token_endpoint": f"{provider.url}/token", "jwks_uri": f"{provider.url}/keys",
+                        "userinfo_endpoint": f"{provider.url}/userinfo"},
+                    "/userinfo": provider.user_info.get(self.headers.get("authorization")),
                     "/keys": json.loads(provider.keys.key_set.read_text())}
                 self.answer(200, pages[self.path])
 
@@ -59,13 +61,15 @@ class SignInProvider:
         self.url = f"https://127.0.0.1:{self.server.server_port}"
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
-    def confirm(self, url, **claims):
-        """Where the browser goes on after the sign-in."""
+    def confirm(self, url, user_info=None, **claims):
+        """Where the browser goes on after the sign-in. Unless the test names a `sub`, each address has its own."""
         asked = {name: values[0] for name, values in parse_qs(urlsplit(url).query).items()}
         assert url.startswith(f"{self.url}/authorize?") and asked["response_type"] == "code"
         assert asked["client_id"] == CLIENT and asked["code_challenge_method"] == "S256"
         assert {"openid", "email"} <= set(asked["scope"].split())
         code = f"code-{next(numbers)}"
+        claims = {"sub": str(claims.get("email")).lower(), **claims}
+        self.user_info[f"Bearer {code}"] = {"sub": claims["sub"], **(user_info or {})}
         self.codes[code] = asked, {"nonce": asked["nonce"], "aud": CLIENT, "iss": self.url, "email_verified": True, **claims}
         return f"{asked['redirect_uri']}?code={code}&state={asked['state']}"
 
@@ -74,10 +78,12 @@ class SignInProvider:
         asked, claims = self.codes.pop(form["code"])
         login = base64.b64decode(headers["authorization"].removeprefix("Basic ")).decode()
         assert login == f"{CLIENT}:the%20portal%27s%20secret" and form["grant_type"] == "authorization_code"
+        if self.refusal or "client_id" in form:
+            return 400, self.refusal or {"error": "invalid_request", "error_description": "Two client credentials."}
         challenge = base64url(hashlib.sha256(form["code_verifier"].encode()).digest())
         if challenge != asked["code_challenge"] or form["redirect_uri"] != asked["redirect_uri"]:
             return 400, {"error": "invalid_grant"}
-        return 200, {"id_token": self.keys.token("4711", **claims), "token_type": "Bearer", "access_token": "x"}
+        return 200, {"id_token": self.keys.token("", **claims), "token_type": "Bearer", "access_token": form["code"]}
 
 
 @pytest.fixture(scope="module")
@@ -91,7 +97,8 @@ def provider(tmp_path_factory):
 def portal(provider):
     portal = Portal(**{
         "myelin.portal.oidc.issuer": provider.url, "myelin.portal.oidc.client.id": CLIENT,
-        "myelin.portal.oidc.client.secret": SECRET, "myelin.portal.oidc.truststore.location": provider.certificate})
+        "myelin.portal.oidc.client.secret": SECRET, "myelin.portal.oidc.truststore.location": provider.certificate,
+        "myelin.portal.trusted.proxies": "127.0.0.0/8"})
     yield portal
     portal.close()
 
@@ -141,6 +148,61 @@ def test_a_stranger_who_registered_the_address_before_is_shut_out(portal, provid
     assert answer.status_code == 303, answer.text
     assert stranger.get("me").status_code == 401
     assert stranger.post("tokens", {"email": stranger.email, "password": PASSWORD}).status_code == 401
+
+
+def me_at_provider(portal, provider, **claims):
+    """What the portal knows of somebody who signs in with these claims; the status if it refuses."""
+    browser, url = begin(portal)
+    answer = browser.get(provider.confirm(url, **claims), allow_redirects=False)
+    return browser.get(f"{portal.address}/api/v1/me").json() if answer.status_code == 303 else answer.status_code
+
+
+def test_an_account_belongs_to_its_sub(portal, provider):
+    assert me_at_provider(portal, provider, sub="1", email="cat@example.com")["email"] == "cat@example.com"
+    assert me_at_provider(portal, provider, sub="1", email="married@example.com")["email"] == "cat@example.com"
+    for verified in (True, None):
+        assert me_at_provider(portal, provider, sub="2", email="cat@example.com", email_verified=verified) == 403
+
+
+def test_user_info_completes_an_id_token_of_the_same_person(portal, provider):
+    owner = portal.account()
+    owner.post("tenants", {"name": "invites"})
+    owner.call("PUT", "tenants/invites/members/dan@example.com", {"role": "viewer"})
+    info = {"email": "dan@example.com", "email_verified": "true", "name": "Dan"}
+    assert me_at_provider(portal, provider, sub="3", user_info=info | {"sub": "4"}) == 403
+    me = me_at_provider(portal, provider, sub="3", user_info=info)
+    assert (me["name"], me["tenants"]) == ("Dan", [{"tenant": "invites", "role": "viewer"}])
+
+
+def test_groups_give_roles_and_take_them_away(portal, provider):
+    owner = portal.account()
+    owner.post("tenants", {"name": "grouped"})
+    assert owner.call("PUT", "tenants/grouped/members/group:%2Fpay%2FDev", {"role": "developer"}).status_code == 204
+    me = me_at_provider(portal, provider, email="eve@example.com", groups=["staff", "/pay/Dev"])
+    assert me["tenants"] == [{"tenant": "grouped", "role": "developer"}]
+    assert owner.get("tenants/grouped/members").json()["items"][-1] == {
+        "email": "group:/pay/dev", "role": "developer", "standing": "group", "accounts": ["eve@example.com"]}
+    assert me_at_provider(portal, provider, email="eve@example.com", groups=["staff"])["tenants"] == []
+
+
+def test_the_reasons_of_the_provider_are_told(portal, provider, monkeypatch):
+    browser, url = begin(portal)
+    denied = browser.get(re.sub(r"code=[\w-]+", "error=access_denied", provider.confirm(url)), allow_redirects=False)
+    assert denied.status_code == 403 and "access_denied" in denied.text
+    monkeypatch.setattr(provider, "refusal", {"error": "invalid_client", "error_description": "The secret has expired."})
+    assert me_at_provider(portal, provider, email="bob@example.com") == 403
+    portal.node.says("invalid_client: The secret has expired.")
+
+
+def test_clients_behind_a_proxy_guess_at_their_own_cost(portal):
+    email = portal.account().email
+
+    def log_in(client, password):
+        login = {"email": email, "password": password}
+        return Account(portal.address).post("tokens", login, headers={"x-forwarded-for": client}).status_code
+
+    assert 429 in (log_in("192.0.2.1", "not this one") for _ in range(50))
+    assert log_in("192.0.2.2", PASSWORD) == 201
 
 
 def sign_in(portal, account):
