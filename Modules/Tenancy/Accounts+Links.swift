@@ -48,7 +48,7 @@ extension Rows {
         guard let link = try link(code, at: now), case .invitation(let tenant) = link.purpose,
             let role = try namedRole(of: link.account, in: tenant)
         else { throw TenancyRefusal.deadLink }
-        guard link.account.utf8.elementsEqual(account.email.utf8) else {
+        guard account.has(link.account) else {
             throw TenancyRefusal.conflict("this invitation is for '\(link.account)': sign in with that address")
         }
         return Invitation(tenant: tenant, account: link.account, role: role)

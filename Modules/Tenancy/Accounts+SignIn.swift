@@ -63,9 +63,9 @@ extension Draft {
         account.passwordHash = nil
         // Only this draft knows the invitations of an account that it has just made.
         let held = changes.values.compactMap { $0 as? Invitation }
-        if person.isProved, Account.id(of: person.email).utf8.elementsEqual(account.email.utf8) {
+        if person.isProved, account.has(Account.id(of: person.email)) {
             account.provedAt = account.provedAt ?? now
-            if rules.admins.contains(where: { Account.id(of: $0).utf8.elementsEqual(account.email.utf8) }) {
+            if rules.admins.map(Account.id).contains(where: account.has) {
                 (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
             }
             for invitation in try held + all(Invitation.self, where: "account", is: account.email) {

@@ -32,8 +32,11 @@ public struct Account: Row {
         return trimmed.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
     }
 
+    /// Whether this is the account's address. It compares bytes, because Unicode takes different addresses for equal.
+    public func has(_ email: String) -> Bool { email.utf8.elementsEqual(self.email.utf8) }
+
     /// Whether a row that got `email` at `time` means this account, and not a deleted one with the same address.
-    public func isMeant(by email: String, at time: Timestamp) -> Bool { email == self.email && time >= createdAt }
+    public func isMeant(by email: String, at time: Timestamp) -> Bool { has(email) && time >= createdAt }
 }
 
 /// A token that a program or browser presents instead of a password.
@@ -86,9 +89,9 @@ extension Draft {
         // The caller is read again, so that two administrators cannot delete each other at the same time.
         guard let caller = try find(Account.self, caller.email),
             let account = try find(Account.self, Account.id(of: email)),
-            caller.isPlatformAdmin || caller.email == account.email
+            caller.isPlatformAdmin || caller.has(account.email)
         else { throw TenancyRefusal.notFound("account", name: email) }
-        guard !account.isPlatformAdmin || caller.email != account.email else {
+        guard !account.isPlatformAdmin || !caller.has(account.email) else {
             throw TenancyRefusal.conflict("a platform administrator's account has to be deleted by another one")
         }
         for member in try all(Member.self, where: "account", is: account.email) {
@@ -117,7 +120,7 @@ extension Draft {
     }
 
     public mutating func revokeToken(_ id: String, by account: Account) throws {
-        guard let token = try find(AccessToken.self, id), token.account == account.email || account.isPlatformAdmin
+        guard let token = try find(AccessToken.self, id), account.has(token.account) || account.isPlatformAdmin
         else { throw TenancyRefusal.notFound("token", name: id) }
         delete(token)
     }

@@ -81,8 +81,9 @@ struct PersonTests {
         #expect(throws: TenancyRefusal.self) { try rows.signIn(Self.bob, sub: "eve", isProved: false) }
     }
 
-    @Test("only ASCII letters of an address are lowered")
-    func kelvin() {
+    @Test("addresses are lowered in ASCII alone, and compared by their bytes")
+    mutating func addresses() throws {
+        #expect(try !register("jos\u{E9}@example.com").has("jose\u{301}@example.com"))
         #expect(Account.id(of: " Kim@Example.COM\r\n") == "kim@example.com")
         #expect(Array(Account.id(of: "\u{212A}im@x").utf8) == Array("\u{212A}im@x".utf8))
     }

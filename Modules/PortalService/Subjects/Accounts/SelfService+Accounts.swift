@@ -57,7 +57,7 @@ extension SelfService {
         RequestTrail.note { $0.claimedEmail = Account.id(of: person.email) }
         let account = try await store.change { [signInRules] in try $0.signIn(person, by: signInRules) }
         RequestTrail.note(account)
-        if !person.isProved, signInRules.admins.contains(where: { Account.id(of: $0) == account.email }) {
+        if !person.isProved, signInRules.admins.map(Account.id).contains(where: account.has) {
             logger.warning(
                 "myelin.portal.admins names an address that the identity provider does not confirm: see myelin.portal.oidc.trust.email",
                 metadata: ["person": "\(account.email)"])
