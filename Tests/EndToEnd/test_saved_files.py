@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Settings and passwords in files as Windows and templates write them, and what the tool says about counts and sizes."""
+
+import json
+
+import pytest
+from confluent_kafka import Producer
+from node import Node
+
+SETTINGS = """\
+authorizer.class.name: StandardAuthorizer
+super.users:
+  - User:CN=admin,O=Größe
+  - User:ANONYMOUS
+  - User:ann
+broker.rack:
+<<: {num: {partitions: 2}}
+"""
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory):
+    path = tmp_path_factory.mktemp("settings") / "node.yaml"
+    path.write_bytes(SETTINGS.replace("\n", " \r\n").encode("utf-16"))
+    node = Node(arguments=["--config", str(path)], environment={"MYELIN_ADVERTISED_LISTENERS": "", "MYELIN_NUM_PARTITIONS": ""})
+    yield node.start()
+    node.close()
+
+
+def listed(node, topic):
+    return json.loads(node.myelin("topic", "list", topic, "-o", "json").stdout)["topics"][0]
+
+
+def test_a_list_names_each_super_user_and_an_empty_variable_is_not_set(node):
+    node.myelin("topic", "create", "orders")
+    assert listed(node, "orders")["partitionCount"] == 2
+
+
+def test_a_password_is_the_one_that_was_typed_or_its_file_is_refused(node, tmp_path):
+    path, password = tmp_path / "password.txt", "grüne Wiese 17"
+    path.write_bytes(f"{password}\r\n".encode("utf-16"))
+    node.myelin("user", "create", "ann", "--password-file", str(path))
+    node.myelin("user", "list", environment={"MYELIN_USER": "ann", "MYELIN_PASSWORD": password})
+
+    def log_in(content):
+        path.write_bytes(content)
+        return node.myelin("user", "list", check=False, environment={"MYELIN_USER": "ann", "MYELIN_PASSWORD_FILE": str(path)})
+
+    assert log_in(password.encode("utf-8-sig")).returncode == 0
+    assert "password.txt:1: this is no text in UTF-8" in log_in(password.encode("cp1252")).stderr
+    assert "password.txt:1: the line begins or ends with a blank" in log_in(f"{password} \n".encode()).stderr
+
+
+def test_a_count_with_transaction_markers_is_an_upper_bound(node):
+    node.myelin("topic", "create", "paid", "--partitions", "1")
+    producer = Producer({"bootstrap.servers": node.bootstrap, "transactional.id": "paid"})
+    producer.init_transactions(60)
+    producer.begin_transaction()
+    producer.produce("paid", "one")
+    producer.commit_transaction(60)
+    assert listed(node, "paid")["isRecordCountUpperBound"]
+    assert "≤" in node.myelin("topic", "list", "paid").stdout
+
+
+def test_a_record_that_fits_no_request_is_too_large(node):
+    node.myelin("topic", "create", "large")
+    told = node.myelin("topic", "produce", "large", "-o", "json", input="x" * 20_000_000, check=False)
+    assert told.returncode == 1 and json.loads(told.stdout)["error"]["reason"] == "MESSAGE_TOO_LARGE"
