@@ -205,6 +205,38 @@ def test_events_with_a_schema_are_shown_as_json(portal):
     assert json.loads(decoded[0]["key"]) == {"email": "•••"} and broken["value"] == "•••"
 
 
+def test_masks_hold_in_plain_json_and_those_that_match_nothing_are_named(portal):
+    team = Team(portal)
+    team.register(record(ID, EMAIL))
+    changed = team.account.call("PATCH", f"topics/{team.topic}", {"maskedFields": ["E-Mail, customer.phone"]})
+    assert changed.json()["unmatchedMaskedFields"] == ["customer.phone"]
+    assert team.account.get(f"topics/{team.topic}").json()["unmatchedMaskedFields"] == ["customer.phone"]
+    team.produce(b'{"customer": {"Phone": "1", "id": 2}}', key=b'{"email": "a@b"}')
+    [shown] = team.records()
+    assert json.loads(shown["key"]) == {"email": "•••"}
+    assert json.loads(shown["value"]) == {"customer": {"Phone": "•••", "id": 2}}
+
+
+def test_a_check_names_what_the_brokers_would_not_check(portal):
+    team = Team(portal)
+    answer = team.account.post(f"{team.schemas}/check", {"format": "JSON", "schema": '{"prefixItems": [{}]}'}).json()
+    assert answer["isAllowed"] and "'prefixItems' is ignored" in answer["warnings"][0]
+
+
+def test_a_refusal_quotes_no_schema_of_another_team(portal):
+    owner, other = Team(portal), Team(portal)
+    version = owner.register(record({"name": "margin", "type": "string"}))
+    other.register(record(ID))
+    assert other.set(validation="payload", deadLetterTopic=other.create("dead")).status_code == 200
+    login = tuple(other.key["registryConfig"]["basic.auth.user.info"].split(":", 1))
+    alias = requests.put(f"{portal.node.registry}/config/{other.topic}-value", json={"alias": f"{owner.topic}-value"},
+                         auth=login, timeout=30)
+    assert alias.status_code == 200
+    assert other.produce(tag(version) + b"\x7e") is None
+    letters = portal.node.myelin("topic", "consume", f"{other.name}.dead", "--raw", "--format", "%h").stdout
+    assert "may not read schema" in letters and "margin" not in letters
+
+
 def test_a_team_has_the_brokers_validate_its_topic(portal):
     team, other = Team(portal), Team(portal)
     assert problem(team.set(validation="id"), 422)["field"] == "validation"

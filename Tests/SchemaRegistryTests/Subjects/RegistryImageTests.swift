@@ -47,6 +47,34 @@ private struct Registry {
 
 @Suite("the registry's image")
 struct RegistryImageTests {
+    @Test("a descriptor finds the file that it describes, though it lacks that file's custom options")
+    func customOptions() throws {
+        func file(_ option: String, _ type: String = "string") -> String {
+            """
+            syntax = "proto3"; import "google/protobuf/descriptor.proto";
+            extend google.protobuf.FieldOptions { bool secret = 50000; }
+            message M { \(type) a = 1 \(option); }
+            """
+        }
+        func request(_ text: String) -> Registration { Registration(SchemaDefinition(.protobuf, text), under: "m") }
+        var registry = Registry()
+        let version = try registry.apply { try $0.register(request(file("[(secret) = true]"))) }
+        func found(_ text: String) throws -> SchemaID? { try registry.image.lookUp(request(text))?.id }
+        #expect(try found(ProtobufSchema(SchemaSource(file(""))).serializedText) == version.id)
+        #expect(try found(ProtobufSchema(SchemaSource(file("", "bytes"))).serializedText) == nil)
+        #expect(try found(file("")) == nil)
+    }
+
+    @Test("Avro names are not checked where the config says so")
+    func foreignNames() throws {
+        let text = #"{"type":"record","name":"R","fields":[{"name":"a-b","type":"int"}]}"#
+        let request = Registration(SchemaDefinition(.avro, text), under: "r")
+        var registry = Registry()
+        #expect(throws: RegistryRefusal.self) { try registry.image.register(request) }
+        try registry.apply { try $0.updateConfig(of: "r", by: ["validateNewSchemas": false]) }
+        #expect(try registry.apply { try $0.register(request) }.number == 1)
+    }
+
     @Test("names with and without the default context are one subject")
     func names() {
         #expect(SubjectName(":.:orders") == SubjectName("orders"))
