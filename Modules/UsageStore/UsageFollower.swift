@@ -71,9 +71,8 @@ public final class UsageFollower: Sendable {
     /// Whether the last attempt to read has failed, or the first has had no answer for longer than a caller waits.
     private var isUnreachable: Bool {
         get async {
-            if let trouble = await follower.trouble { return !(trouble is TopicInterruption) }
-            guard let firstAttempt = firstAttempt.withLock({ $0 }) else { return false }
-            return await !copy.isReading && firstAttempt + .seconds(Self.waitSeconds) < .now
+            guard await !copy.isReading, let firstAttempt = firstAttempt.withLock({ $0 }) else { return false }
+            return await follower.trouble != nil || firstAttempt + .seconds(Self.waitSeconds) < .now
         }
     }
 
