@@ -60,7 +60,8 @@ package actor IdentityProvider {
         if claims.isIncomplete, let endpoint = configuration.userinfo_endpoint, let token = tokens.access_token {
             do {
                 try claims.complete(by: await userInfo(at: endpoint, token))
-            } catch  where claims.email != nil {
+            } catch {
+                guard claims.email != nil else { throw error }
                 logger.warning("the identity provider's UserInfo cannot be read, so groups may be missing: \(error)")
             }
         }
