@@ -11,9 +11,10 @@ extension ClusterEnvironment {
         guard !key.replacesOthers else {
             return try await admin.setPassword(password, of: application.user, for: .scramSHA512)
         }
-        do {
+        do throws(RPCError) {
             try await admin.addPassword(password, labeled: key.label, of: application.user, for: .scramSHA512)
-        } catch  where !error.isRetryable && error.code != .deadlineExceeded {
+        } catch {
+            guard !error.isRetryable, error.code != .deadlineExceeded else { throw error }
             // The cluster's upgrade is not finalized, or an operator has given the user a second key.
             throw TenancyRefusal.conflict("cluster '\(name)' refuses a second key: \(error)")
         }
