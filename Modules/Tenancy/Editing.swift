@@ -29,6 +29,7 @@ extension Draft {
         }
         account.isDisabled = isDisabled ?? account.isDisabled
         account.isPlatformAdmin = isPlatformAdmin ?? account.isPlatformAdmin
+        if isPlatformAdmin != nil { account.isAdminByGroup = nil }
         put(account)
         return account
     }

@@ -118,8 +118,9 @@ private struct Census: Sendable {
         try lags.filter { $0.error == nil && !$0.partitions.isEmpty }.sorted { $0.groupID < $1.groupID }.compactMap {
             // A group's age is not recorded. If no commit was seen, its offsets are no older than their topics.
             let topics = try Set($0.partitions.map(\.topic)).map { try rows.topic($0, in: environment) }
+            let tenant = try NameClaim.tenant(ofGroup: $0.groupID).flatMap { try rows.find(Tenant.self, $0) }
             return thing(
-                .group, $0.groupID, of: try rows.tenant(prefixing: $0.groupID),
+                .group, $0.groupID, of: tenant?.name ?? "",
                 createdAt: uses[.group]?[$0.groupID] ?? topics.compactMap { $0?.createdAt }.max() ?? watched.start,
                 "In this time it committed no offset. It has no members.")
         }
