@@ -144,3 +144,13 @@ def test_a_topic_that_needs_approval_keeps_its_masks(portal, person):
     assert portal.administrator.post(f"requests/{request['id']}/approve").ok
     assert portal.administrator.get("topics/masked.users").json()["maskedFields"] == ["email"]
     assert mia.plan(text) == "nothing to do\n"
+
+
+def test_a_mask_that_hides_nothing_is_told(portal, person):
+    nora = person("nora@example.com")
+    nora.apply("{tenants: [typo], topics: [typo.users]}")
+    schema = {"type": "record", "name": "User", "fields": [{"name": "email", "type": "string"}]}
+    portal.node.myelin("schema", "register", "typo.users-value", "-", input=json.dumps(schema))
+    text = "topics: [{name: typo.users, maskedFields: [email, emial]}]"
+    for told in (nora.apply(text), nora.plan(text)):
+        assert re.findall(r"input:1: masked field '(\w+)' of topic 'typo.users' matches no field", told) == ["emial"]

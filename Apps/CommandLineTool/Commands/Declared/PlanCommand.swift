@@ -54,6 +54,7 @@ struct PlanCommand: ParsableCommand, PortalCommand {
         var report = ChangeReport(changes: changes)
         if undeclared { report.undeclared = comparison.undeclared() }
         try context.show(report, as: outputOptions.output)
+        comparison.warnOfUnmatchedMasks(on: context.console)
         if changes.contains(where: { $0.action != .wait }) { throw ChangesFound() }
     }
 }
@@ -80,8 +81,9 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var report = ChangeReport()
-        report.changes = try await portal.changes(of: declared.comparison(at: portal, in: context))
+        let comparison = try await declared.comparison(at: portal, in: context)
+        var report = ChangeReport(changes: try await portal.changes(of: comparison))
+        comparison.warnOfUnmatchedMasks(on: context.console)
         guard !validateOnly else { return try context.show(report, as: outputOptions.output) }
         for change in report.changes {
             try await portal.make(change)
@@ -90,6 +92,13 @@ struct ApplyCommand: ParsableCommand, PortalCommand {
             // A reader that has left, such as head, must not end the run halfway.
             for line in change.lines(on: context.terminal) { try? context.console.print(line) }
             try? context.console.flush()
+        }
+        // The portal compares only stored masks with the schemas.
+        let remasked = try await portal.found(comparison.remaskedTopics.map(\.name)) {
+            try await portal.topic($0, in: comparison.known.environment)
+        }
+        for topic in comparison.remaskedTopics {
+            topic.warn(ofUnmatchedMasksIn: remasked[topic.name], on: context.console)
         }
         report.isApplied = true
         guard outputOptions.output == .table else { return try context.show(report, as: outputOptions.output) }
