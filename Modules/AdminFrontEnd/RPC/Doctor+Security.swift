@@ -22,6 +22,34 @@ extension Doctor {
         ]
     }
 
+    func tokenAudience() -> [Admin.Finding] {
+        let settings = facts.view.configs.settings
+        guard settings[.tokenKeysURL] != nil, settings[.tokenAudiences].isEmpty else { return [] }
+        return [
+            finding(
+                .loginSettings, .warning, broker,
+                "Tokens that name an audience are refused, and those that name none log in.",
+                "Set sasl.oauthbearer.expected.audience to the audience of tokens for this cluster.",
+                command: "myelin config explain sasl.oauthbearer.expected.audience")
+        ]
+    }
+
+    func certificateSpelling() -> [Admin.Finding] {
+        let settings = facts.view.configs.settings
+        let mapping = settings.principalMapping
+        guard settings[.tlsClientCertificates] != "none", mapping != .wholeNames, mapping.spelling == .openssl else {
+            return []
+        }
+        return [
+            finding(
+                .loginSettings, .info, broker,
+                "Mapping rules see names as OpenSSL spells them, so a rule copied from Kafka misses a certificate with an"
+                    + " email address or a serial number.",
+                "If the rules come from Kafka, set myelin.ssl.principal.spelling to kafka on every node.",
+                command: "myelin config explain myelin.ssl.principal.spelling")
+        ]
+    }
+
     func registryLogin() -> [Admin.Finding] {
         let settings = facts.view.configs.settings
         let wanted = settings[.registryListener]?.uppercased()

@@ -34,6 +34,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case settingsWithoutEffect = "settings-without-effect"
     case unknownVariables = "unknown-variables"
     case accessControl = "access-control"
+    case loginSettings = "login-settings"
     case registryLogin = "registry-login"
     case caseTwins = "case-twins"
     case quorum
@@ -56,7 +57,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
-            .registryLogin:
+            .loginSettings, .registryLogin:
             false
         }
     }
@@ -80,7 +81,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             true
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
-            .unevenReplication, .losses, .clockSkew, .leaderBalance, .registryLogin, .caseTwins:
+            .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins:
             false
         }
     }
@@ -131,6 +132,7 @@ struct Doctor {
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()
+        case .loginSettings: tokenAudience() + certificateSpelling()
         case .registryLogin: registryLogin()
         case .caseTwins: caseTwins()
         case .unknownVariables: unknownVariables()

@@ -129,6 +129,17 @@ struct AdminClusterTests {
         }
     }
 
+    @Test("the doctor warns of tokens without an expected audience", arguments: ["", "kafka"])
+    func tokenAudience(audience: String) async throws {
+        let settings = [
+            "sasl.oauthbearer.jwks.endpoint.url": "file:///keys.json", "sasl.oauthbearer.expected.audience": audience,
+        ]
+        try await AdminNode.with(settings) { node in
+            let findings = try await node.client.doctor(checks: ["login-settings"]).findings
+            #expect(findings.map(\.severity) == (audience.isEmpty ? [.warning] : []))
+        }
+    }
+
     @Test("a check that does not exist is refused with the one that was meant")
     func unknownCheck() async throws {
         try await AdminNode.with { node in
