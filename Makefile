@@ -54,7 +54,7 @@ docs: ## The reference of the Swift client, as pages in .build/docs
 	@infra/ci/docs
 
 package: ## A Debian package and an archive of all that is installed, in .build/package
-	@infra/ci/install-dependencies build
+	@infra/ci/install-dependencies check
 	@infra/local/build myelin myelin-standalone myelin-broker myelin-controller myelin-portal generate-manual
 	@infra/package/build
 
