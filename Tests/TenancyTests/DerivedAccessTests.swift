@@ -126,6 +126,17 @@ struct AccessDriftTests {
         #expect(AccessDrift(of: [old], from: try world.access()).surplus == [old])
     }
 
+    @Test("the rules of a topic that is being deleted are neither removed early nor added again")
+    func endingTopic() throws {
+        var world = try TenancyWorld.provisioned()
+        let (before, admin) = (try world.access(to: "pay.orders").rules, try world.account(.admin))
+        _ = try world.rows.decide { try $0.deleteTopic("pay.orders", in: "production", by: admin) }
+        #expect(!before.isEmpty)
+        for found in [before, []] {
+            #expect(AccessDrift(of: found, from: try world.access(to: "pay.orders")).isSettled)
+        }
+    }
+
     @Test("a portal takes back what it has just added for rows that are gone")
     func lateAddition() throws {
         let (late, derived) = (Self.reading("pay.orders", by: "gone.app"), try TenancyWorld.provisioned().access())

@@ -39,7 +39,10 @@ public struct AccessDrift: Hashable, Sendable {
         }
         let own = others.filter { $0.topicID != nil || derived.removable.contains($0.entry) || added.contains($0) }
         missing =
-            wanted.filter { $0.topicID == nil ? !foundEntries.contains($0.entry) : !found.contains($0) }.sortedByEntry
+            wanted.filter { rule in
+                guard let topicID = rule.topicID else { return !foundEntries.contains(rule.entry) }
+                return !found.contains(rule) && !derived.endingTopics.contains(topicID)
+            }.sortedByEntry
         surplus = own.sortedByEntry
         extra = others.subtracting(own).sortedByEntry
         self.unsupported = unsupported.sortedByEntry

@@ -12,6 +12,8 @@ public struct DerivedAccess: Sendable {
     fileprivate(set) var users: Set<String> = []
     /// The rules that are the portal's to remove although they are bound to no topic.
     fileprivate(set) var removable: Set<AccessControlEntry> = []
+    /// The topics that are being deleted. Their rules stay until the cluster removes them, and are not added again.
+    fileprivate(set) var endingTopics: Set<TopicID> = []
 }
 
 extension Rows {
@@ -25,6 +27,7 @@ extension Rows {
         let taken = Dictionary(grouping: topicNamed.values, by: \.takenFrom)
         let grantsOf = Dictionary(grouping: grants, by: \.application)
         var access = DerivedAccess()
+        access.endingTopics = Set(topics.filter { $0.state == .removing }.compactMap(\.topicID))
         for application in applications {
             let (user, tenant) = (application.user, application.tenant)
             let grants = grantsOf[user] ?? []
