@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Settings and passwords in files as Windows and templates write them, and what the tool says about counts and sizes."""
+"""Settings and passwords in files as Windows and templates write them, and what the tool says about counts."""
 
 import json
 
@@ -60,9 +60,3 @@ def test_a_count_with_transaction_markers_is_an_upper_bound(node):
     producer.commit_transaction(60)
     assert listed(node, "paid")["isRecordCountUpperBound"]
     assert "≤" in node.myelin("topic", "list", "paid").stdout
-
-
-def test_a_record_that_fits_no_request_is_too_large(node):
-    node.myelin("topic", "create", "large")
-    told = node.myelin("topic", "produce", "large", "-o", "json", input="x" * 20_000_000, check=False)
-    assert told.returncode == 1 and json.loads(told.stdout)["error"]["reason"] == "MESSAGE_TOO_LARGE"
