@@ -20,7 +20,7 @@ numbers = itertools.count()
 
 @pytest.fixture(scope="module")
 def portal():
-    portal = Portal()
+    portal = Portal(**{"myelin.audit.enable": "true"})
     yield portal
     assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
     portal.close()

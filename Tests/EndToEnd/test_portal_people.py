@@ -16,7 +16,7 @@ NEW_PASSWORD = "staple of the day"
 
 @pytest.fixture(scope="module")
 def portal():
-    portal = Portal()
+    portal = Portal(**{"myelin.audit.enable": "true"})
     yield portal
     portal.close()
 

@@ -194,6 +194,14 @@ def test_the_reasons_of_the_provider_are_told(portal, provider, monkeypatch):
     portal.node.says("invalid_client: The secret has expired.")
 
 
+def test_without_an_audit_log_the_portal_logs_each_change(portal):
+    account = portal.account()
+    teams = [f"logged{number}" for number in range(5)]
+    for team in teams:
+        account.post("tenants", {"name": team})
+    assert all(account.email in portal.node.says(f"tenant:{team}") for team in teams)
+
+
 def test_clients_behind_a_proxy_guess_at_their_own_cost(portal):
     email = portal.account().email
 
