@@ -224,8 +224,9 @@ let modules: [Target] = [
         "PortalWeb", .off,
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger",
-            "SchemaRegistry", "Transport", "HTTPRouting", "MyelinClient", "Tables", "UsageStore", "PortalAPI",
-            "PortalService", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore", "OrderedCollections",
+            "SchemaRegistry", "Transport", "HTTPRouting", "Telemetry", "MyelinClient", "Tables", "UsageStore",
+            "PortalAPI", "PortalService", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
+            "OrderedCollections",
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Applications/Snippets",

@@ -51,9 +51,9 @@ class Portal:
     def account(self):
         return Account(self.address, f"ann-{next(numbers)}@example.com")
 
-    def audit(self, person):
-        """The entries of the audit log that name a person."""
-        found = self.node.myelin("audit", "search", "--user", person, "--output", "json", check=False)
+    def audit(self, *filters):
+        """The entries that `myelin audit search` finds."""
+        found = self.node.myelin("audit", "search", *filters, "--output", "json", check=False)
         return [json.loads(line) for line in found.stdout.splitlines()]
 
     def close(self):

@@ -177,70 +177,57 @@ def body_of(document, operation, world):
     return body
 
 
-def path_of(path, operation, world, actor):
-    """A path of the document, with names that there are."""
-    real = path.lstrip("/")
-    for parameter in operation.get("parameters", []):
-        if parameter["in"] == "path":
-            name = parameter["name"]
-            real = real.replace(f"{{{name}}}", str(world.thing(name, path, actor)))
-    return real
-
-
-def test_every_route_is_for_those_whom_it_names(portal):
-    world = World(portal)
+@pytest.fixture(scope="module")
+def walk(portal):
+    """Every actor calls every route of the document. The world, and each call as actor, method, path, operation, answer."""
+    world, calls = World(portal), []
     document = world.admin.get("openapi.json").json()
-    wrong, count = [], 0
     for path, operations in document["paths"].items():
         for method, operation in operations.items():
             for actor, account in world.actors.items():
-                real = path_of(path, operation, world, actor)
-                body = body_of(document, operation, world)
-                answer = account.call(method.upper(), real, body)
-                is_let_in = answer.status_code not in (401, 403, 404)
-                # That there is no such account, token or member is known to those who may ask alone.
-                if answer.status_code == 404 and "{account}" in path and world.may(actor, operation["x-myelin-role"]):
-                    is_let_in = True
-                if reference_to_wrong_login(operation, answer):
-                    is_let_in = True
+                real = path.lstrip("/")
+                for parameter in operation.get("parameters", []):
+                    if parameter["in"] == "path":
+                        name = parameter["name"]
+                        real = real.replace(f"{{{name}}}", str(world.thing(name, path, actor)))
+                answer = account.call(method.upper(), real, body_of(document, operation, world))
+                calls.append((actor, method.upper(), path, operation, answer))
                 if method != "get" and answer.ok:
                     world.known.clear()
-                count += 1
-                if is_let_in != world.may(actor, operation["x-myelin-role"]) or answer.status_code >= 500:
-                    wrong.append(f"{actor}: {method} {real} ({operation['x-myelin-role']}): {answer.status_code} {answer.text}")
-                if actor == "anonymous" and operation["x-myelin-role"] != "anybody":
-                    assert answer.status_code == 401 and answer.headers["www-authenticate"] == "Bearer"
+    return world, calls
+
+
+def test_every_route_is_for_those_whom_it_names(walk):
+    (world, calls), wrong = walk, []
+    for actor, method, path, operation, answer in calls:
+        role = operation["x-myelin-role"]
+        is_let_in = answer.status_code not in (401, 403, 404)
+        # That there is no such account, token or member is known to those who may ask alone.
+        if answer.status_code == 404 and "{account}" in path and world.may(actor, role):
+            is_let_in = True
+        if reference_to_wrong_login(operation, answer):
+            is_let_in = True
+        if is_let_in != world.may(actor, role) or answer.status_code >= 500:
+            wrong.append(f"{actor}: {method} {answer.url} ({role}): {answer.status_code} {answer.text}")
+        if actor == "anonymous" and role != "anybody":
+            assert answer.status_code == 401 and answer.headers["www-authenticate"] == "Bearer"
     assert not wrong, "\n".join(wrong)
-    assert count > 200
+    assert len(calls) > 200
 
 
-def test_every_change_is_in_the_audit_log_with_its_person(portal):
-    world = World(portal)
-    # Nobody else has this address, so no entry of another test counts, or is merged with these.
-    person = portal.account()
-    portal.administrator.call("PATCH", f"accounts/{person.email}", {"isPlatformAdmin": True})
-    world.actors["auditee"] = person
-    document = person.get("openapi.json").json()
-    expected = set()
-    for path, operations in document["paths"].items():
-        for method, operation in operations.items():
-            if method == "get" or path.endswith("/check") or operation["x-myelin-role"] == "anybody":
-                continue
-            answer = person.call(
-                method.upper(), path_of(path, operation, world, "auditee"), body_of(document, operation, world))
-            expected.add((f"{method.upper()} /api/v1{path}", "done" if answer.ok else "refused"))
-            if answer.ok:
-                world.known.clear()
-
-    def missing():
-        return expected - {
-            (entry["activity_name"], "done" if entry["status_code"] == "done" else "refused")
-            for entry in portal.audit(person.email)}
-
-    done = {one for one in expected if one[1] == "done"}
-    assert len(done) > 20 and not missing() & done
-    # Refusals are written shortly after their answer.
-    assert eventually(lambda: not missing(), 30), missing()
+def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, walk):
+    world, calls = walk
+    changes, refusals = set(), set()
+    for actor, method, path, operation, answer in calls:
+        action = f"{method} /api/v1{path}"
+        if answer.status_code in (401, 403) and operation["operationId"] != "postTokens":
+            refusals.add(action)
+        elif answer.ok and method != "GET" and not path.endswith("/check") and operation["x-myelin-role"] != "anybody":
+            changes.add((world.actors[actor].email, action))
+    done = {(entry["actor"]["user"]["name"], entry["activity_name"]) for entry in portal.audit("--outcome", "done")}
+    assert len(changes) > 50 and not changes - done
+    # Brokers write refusals shortly after the answer, and leave the names out when there are this many.
+    assert eventually(lambda: refusals <= {entry["activity_name"] for entry in portal.audit("--outcome", "denied")}, 30)
 
 
 def reference_to_wrong_login(operation, answer):

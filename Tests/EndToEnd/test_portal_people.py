@@ -16,7 +16,7 @@ NEW_PASSWORD = "staple of the day"
 
 @pytest.fixture(scope="module")
 def portal():
-    portal = Portal(**{"myelin.audit.enable": "true"})
+    portal = Portal(**{"myelin.audit.enable": "true", "myelin.portal.trusted.proxies": "127.0.0.1"})
     yield portal
     portal.close()
 
@@ -144,15 +144,16 @@ def test_forms_sign_ins_and_refusals_are_in_the_audit_log(portal):
     for name in ("audited", "No Name"):
         visitor.send(form, "/teams/new", name=name)
     visitor.open("/accounts")
-    logs_in(portal, account.email, "not this one")
+    # From an address of its own, because brokers merge the failed sign-ins of one address.
+    account.post("tokens", {"email": account.email, "password": "not this one"}, headers={"x-forwarded-for": "192.0.2.1"})
     portal.administrator.call("PATCH", f"accounts/{account.email}", {"isPlatformAdmin": True})
-    appointment = portal.audit(portal.administrator.email)[-1]
+    appointment = portal.audit("--user", portal.administrator.email)[-1]
     assert appointment["resources"] == [{"type": "account", "name": account.email}]
     assert "isPlatformAdmin=true" in appointment["status_detail"]
     expected = {
         ("POST /api/v1/accounts", "done"), ("Login", "done"), ("Login", "failed"), ("POST /teams/new", "done"),
         ("POST /teams/new", "failed"), ("GET /accounts", "denied")}
-    until(lambda: {(one["activity_name"], one["status_code"]) for one in portal.audit(account.email)} == expected)
+    until(lambda: {(one["activity_name"], one["status_code"]) for one in portal.audit("--user", account.email)} == expected)
 
 
 @pytest.mark.parametrize("setting", [

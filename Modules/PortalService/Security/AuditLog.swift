@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import Logging
 internal import Primitives
+internal import Telemetry
 internal import WireProtocol
 
 /// Something that a person did or tried in the portal.
@@ -62,7 +63,9 @@ package actor AuditLog {
             }
         }
         logger.warning("the audit log cannot be written now, so this is recorded here", metadata: metadata)
-        if waiting.count < Self.waitingCountMax { waiting.append(action) }
+        // Anybody can cause refusals, which must leave room for changes.
+        let countMax = entry.outcome == .done ? Self.waitingCountMax : Self.waitingCountMax / 10
+        if waiting.count < countMax { waiting.append(action) }
     }
 
     /// Only the job calls it, so the oldest entries are still the same after a wait.
@@ -77,10 +80,12 @@ package actor AuditLog {
 
 extension PortalAction {
     fileprivate var metadata: Logger.Metadata {
-        [
+        var metadata: Logger.Metadata = [
             "person": "\(person)", "client": "\(host)", "action": "\(action)", "outcome": "\(outcome)",
             "resources": "\(resources.joined(separator: " "))", "detail": "\(detail)",
         ]
+        if outcome != .done { metadata[LogSink.limitKey] = "refused \(host)" }
+        return metadata
     }
 }
 

@@ -6,6 +6,7 @@ internal import HTTPTypes
 internal import Hummingbird
 internal import Logging
 internal import PortalService
+internal import Telemetry
 internal import Text
 
 /// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).
@@ -70,7 +71,8 @@ struct ProviderSignIn: Sendable {
         do {
             return try await question()
         } catch {
-            identity.service.logger.warning("nobody signs in through the identity provider: \(error)")
+            identity.service.logger.warning(
+                "nobody signs in through the identity provider: \(error)", metadata: [LogSink.limitKey: "\(error)"])
             switch error {
             case SignInFault.refused, SignInFault.noEmail: throw HTTPError(.forbidden, message: "\(error)")
             default: throw HTTPError(.serviceUnavailable, message: "the identity provider cannot be asked now")
