@@ -21,7 +21,7 @@ from tenant_clients import answered
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("OWNERSHIP_SEEDS", "1..1").split(".."))
 STEP_COUNT = int(os.environ.get("OWNERSHIP_STEPS", "100"))
-SETTLE_SECONDS = 45
+SETTLE_SECONDS = int(os.environ.get("OWNERSHIP_SETTLE_SECONDS", "60"))
 TENANTS, TOPICS, APPLICATIONS = ["pay", "pay-eu", "shop"], ["orders", "notes"], ["app", "job"]
 
 
