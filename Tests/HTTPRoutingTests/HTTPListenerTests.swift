@@ -9,7 +9,7 @@ import Transport
 @Suite("HTTP listener", .timeLimit(.minutes(1)))
 struct HTTPListenerTests {
     /// Answers what it was asked; `/slow` never by itself.
-    func withServer(limits: HTTPLimits = HTTPLimits(), _ body: (HTTPListener) async throws -> Void) async throws {
+    func withServer(limits: HTTPLimits = .patient, _ body: (HTTPListener) async throws -> Void) async throws {
         let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0, limits: limits) { request in
             if request.path == "/slow" { try? await Task.sleep(for: .seconds(60)) }
             if let name = request.headers["x-show"] {
@@ -72,7 +72,7 @@ struct HTTPListenerTests {
 
     @Test("a body beyond the limit gets 413, whatever it claims")
     func refusesLargeBody() async throws {
-        var limits = HTTPLimits()
+        var limits = HTTPLimits.patient
         limits.bodyByteCountMax = 10
         try await withServer(limits: limits) { listener in
             let body = String(repeating: "x", count: 11)
@@ -151,8 +151,8 @@ struct HTTPListenerTests {
 
     @Test("waiting between requests has a deadline of its own, and each request gets a new one")
     func idles() async throws {
-        var limits = HTTPLimits()
-        (limits.requestMilliseconds, limits.idleMilliseconds) = (3_600_000, 100)
+        var limits = HTTPLimits.patient
+        limits.idleMilliseconds = 100
         try await withServer(limits: limits) { listener in
             let text = try await exchange("GET /a HTTP/1.1\r\n\r\n", with: listener)
             #expect(text.hasSuffix("GET /a  0"))
@@ -168,7 +168,7 @@ struct HTTPListenerTests {
 
     @Test("idle connections make room for new ones, the oldest first")
     func makesRoom() async throws {
-        var limits = HTTPLimits()
+        var limits = HTTPLimits.patient
         limits.connectionCountMax = 20
         try await withServer(limits: limits) { listener in
             var clients: [BlockingClient] = []
@@ -193,13 +193,13 @@ struct HTTPListenerTests {
 
     @Test("a request that does not arrive whole in time is cut, a handler that takes too long gets 503")
     func keepsDeadlines() async throws {
-        var limits = HTTPLimits()
+        var limits = HTTPLimits.patient
         limits.requestMilliseconds = 200
         try await withServer(limits: limits) { listener in
             let unfinished = try await exchange("GET / HTTP/1.1\r\nHo", with: listener)
             #expect(unfinished == "")
         }
-        limits = HTTPLimits()
+        limits = HTTPLimits.patient
         limits.handlerMilliseconds = 200
         try await withServer(limits: limits) { listener in
             let text = try await exchange("GET /slow HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n", with: listener)
@@ -216,6 +216,15 @@ struct HTTPListenerTests {
                 }
             }
         }
+    }
+}
+
+extension HTTPLimits {
+    /// Deadlines that a busy machine cannot miss.
+    static var patient: HTTPLimits {
+        var limits = HTTPLimits()
+        (limits.requestMilliseconds, limits.idleMilliseconds) = (3_600_000, 3_600_000)
+        return limits
     }
 }
 
