@@ -60,6 +60,11 @@ def commit(config, group, topic):
         consumer.close()
 
 
+def describe(config, group):
+    admin = AdminClient(config)
+    admin.describe_consumer_groups([group])[group].result(30)
+
+
 def test_kafka_streams_keeps_the_policies_with_its_ready_settings(portal, ann, tmp_path):
     key = application(ann, "join", "kafka-streams")
     assert under("topic.", properties(key["programSettings"]["text"])) == {
@@ -95,9 +100,9 @@ def test_connect_and_debezium_have_their_names_and_tenants_of_such_names_have_no
     for tenant in ("connect-payments", "connect-cluster-payments"):
         answered(stranger.post("tenants", {"name": tenant}), 201)
         other = application(stranger, "cdc", "debezium", tenant)["clientConfig"]
-        assert refusal(commit, other, "connect-payments__archive", data[0]) == KafkaError.GROUP_AUTHORIZATION_FAILED
+        assert refusal(describe, other, "connect-payments__archive") == KafkaError.GROUP_AUTHORIZATION_FAILED
         assert refusal(transact, other, f"connect-cluster-{group}", []) == KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-    assert refusal(commit, config, "connect-payments.archive", data[0]) == KafkaError.GROUP_AUTHORIZATION_FAILED
+    assert refusal(describe, config, "connect-payments.archive") == KafkaError.GROUP_AUTHORIZATION_FAILED
     assert answered(ann.get(f"topics/{data[1]}"))["tenant"] == "payments"
 
 
@@ -118,14 +123,14 @@ def test_the_names_of_quix_streams_come_and_go_with_what_the_application_is(ann)
     compile(text, "quix_settings.py", "exec")
     assert '"sasl.password": "PASSWORD"' in text and config["sasl.password"] not in text
     become("client")
-    until(lambda: changelog not in AdminClient(config).list_topics(timeout=20).topics)
+    until(lambda: refusal(create, config, "repartition__payments.count--a", {}, 13) == KafkaError.TOPIC_AUTHORIZATION_FAILED)
 
 
 def test_a_programs_topics_count_against_the_quota_of_their_tenant(portal):
     account = portal.account()
     answered(account.post("tenants", {"name": "small"}), 201)
     config = application(account, "count", "quix-streams", "small")["clientConfig"]
-    answered(portal.administrator.call("PUT", "tenants/small/quota", {"partitions": 2}))
+    assert portal.administrator.call("PUT", "tenants/small/quota", {"partitions": 2}).ok
     until(lambda: "small" in portal.node.myelin("quota", "list", "--output", "json").stdout)
     create(config, "changelog__small.count--a", {}, 2)
     with pytest.raises(KafkaException, match="tenant 'small' has 2 partitions"):
