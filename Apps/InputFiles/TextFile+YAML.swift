@@ -27,6 +27,14 @@ extension TextFile {
         return documents.first
     }
 
+    /// Names the last no-break space up to a line. Text that is pasted from a web page has them, and no editor shows them.
+    private func noBreakSpace(upTo line: Int) -> String? {
+        let lines = text.split(separator: "\n", omittingEmptySubsequences: false).prefix(line)
+        return lines.lastIndex { $0.contains("\u{a0}") }.map {
+            "Line \($0 + 1) has a no-break space, which YAML does not take for a space."
+        }
+    }
+
     private func fault(_ error: any Error) -> InputError {
         switch error as? YamlError {
         case .scanner(_, let problem, let mark, _), .parser(_, let problem, let mark, _),
@@ -35,9 +43,10 @@ extension TextFile {
             guard !problem.hasPrefix("Maximum nesting") else {
                 return InputError(AliasResolver.tooDeep, in: name, line: mark.line)
             }
+            let advice = ["Indent with spaces, no tabs, and put texts with ': ' or '#' between quotes."]
             return InputError(
                 "this is not valid YAML: \(problem)", in: name, line: mark.line,
-                advice: ["Indent with spaces, no tabs, and put texts with ': ' or '#' between quotes."])
+                advice: noBreakSpace(upTo: mark.line).map { [$0] } ?? advice)
         case .duplicatedKeysInMapping(let keys, let context):
             let names = AliasResolver.restoring(keys.joined(separator: "', '"))
             return InputError("'\(names)' stands here twice", in: name, line: context.mark.line)

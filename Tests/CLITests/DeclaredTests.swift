@@ -73,6 +73,7 @@ struct DeclaredTests {
             ("topics:\n- name: pay.a\n- name: pay.a\n", ":3: topic 'pay.a' is declared already"),
             ("topics:\n- name: pay.a\n  settings:\n    retention.ms: long\n", ":4: retention.ms: 'long' is not"),
             ("topics:\n  name: pay.a\n", ":1: 'topics' has to be a list"),
+            ("topics:\n- name:\u{a0}pay.a\n  partitions: 3\n", "Line 2 has a no-break space"),
             ("topics:\n- orders\n", "whose topic 'orders' is"),
             ("topics:\n\t- pay.a\n", ":2: this is not valid YAML"), ("applications: [billing]\n", "lacks its tenant"),
             ("tenants:\n- {name: pay, members: {a@b.c: boss}}\n", "one of viewer, developer, admin, not 'boss'"),
