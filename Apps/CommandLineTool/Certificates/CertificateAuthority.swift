@@ -58,7 +58,7 @@ extension [Certificate] {
 }
 
 extension Date {
-    /// Five minutes earlier, so that a new certificate or revocation list is valid at once on nodes whose clocks are behind.
+    /// Five minutes earlier, so that what the authority signs is valid at once on nodes whose clocks are behind.
     var beforeSlowClocks: Timestamp { addingTimeInterval(-300).timestamp }
 
     fileprivate func adding(days: Int) -> Timestamp { addingTimeInterval(86_400 * Double(days)).timestamp }
