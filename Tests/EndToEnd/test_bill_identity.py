@@ -7,8 +7,6 @@ import shutil
 from datetime import timedelta
 
 import pytest
-from confluent_kafka import TopicPartition
-from confluent_kafka.admin import AdminClient
 from node import Node
 from portal import Portal
 from test_ledger import MONTH, NEXT_MONTH_START, RECORD_COUNT, Company, ok, produce, shift_clock, until
@@ -59,9 +57,13 @@ def varints(data, count):
     return values[:count]
 
 
+def report_time(node, offset):
+    return int(node.kcat("-C", "-t", "__usage", "-o", offset, "-c", "1", "-q", "-f", "%T").stdout)
+
+
 def await_upload(home, node, environment):
     """Waits until the archive has every report that `node` has stored so far."""
-    last = int(node.kcat("-C", "-t", "__usage", "-o", "-1", "-c", "1", "-q", "-f", "%T").stdout)
+    last = report_time(node, "-1")
     until(lambda: archived_until(home, environment) >= last)
 
 
@@ -127,9 +129,6 @@ def test_usage_outlasts_a_cluster_the_brokers_reports_and_the_portals_folder(req
     await_upload(home, dev, "dev")
 
     dev.kill()
-    admin = AdminClient({"bootstrap.servers": home.bootstrap})
-    (trimmed,) = admin.delete_records([TopicPartition("__usage", 0, -1)]).values()
-    assert trimmed.result(30).low_watermark > 0
     home.stop()
     shutil.rmtree(home.data / "portal")
     home.start()
@@ -149,8 +148,16 @@ def test_usage_outlasts_a_cluster_the_brokers_reports_and_the_portals_folder(req
 
     home.stop()
     home.settings["myelin.portal.environments"] = environments
-    shift_clock(home, NEXT_MONTH_START + timedelta(days=4, hours=1), tmp_path)
+    shift_clock(home, NEXT_MONTH_START + timedelta(days=50), tmp_path)
+    home.settings["log.retention.check.interval.ms"] = 100
     home.start().says(f"the month {MONTH} is closed", seconds=60)
     closed = statement(root, "pay")
     assert (closed["state"], written(closed)) == ("closed", expected)
     assert any("does not answer" in warning for warning in closed["warnings"])
+
+    until(lambda: report_time(home, "beginning") > NEXT_MONTH_START.timestamp() * 1000)
+    home.stop()
+    shutil.rmtree(home.data / "portal")
+    del home.settings["myelin.portal.environments"]
+    home.start()
+    assert until(lambda: records(root, "pay")) == 2 * RECORD_COUNT
