@@ -43,25 +43,29 @@ struct FlowTable: Sendable {
         try database.run(insertion, [number, flow.topic, flow.principal, since] + StatementArguments(flow.use.values))
     }
 
-    /// - Parameter days: Each with the key of its rows.
-    func flows(
-        of selection: UsageRows.Selection, on days: [(day: Day, number: Int)], in database: Database
-    ) throws -> [Flow] {
+    /// Ascending by key.
+    ///
+    /// - Parameter days: By the key of their rows.
+    func flows(of selection: UsageRows.Selection, on days: [Int: Day], in database: Database) throws -> [Flow] {
         let (condition, arguments) = selection.condition
         // Without statistics, SQLite would rather scan the day than use the index.
         let index = condition.hasPrefix("principal") ? "INDEXED BY flows_of_principal" : ""
         let statement = try database.cachedStatement(
-            sql: "SELECT * FROM flows \(index) WHERE \(key) = ? AND \(condition)")
+            sql: "SELECT * FROM flows \(index) WHERE \(key) IN (SELECT value FROM json_each(?)) AND \(condition)")
+        let keys = "[\(days.keys.map(String.init).joined(separator: ","))]"
+        let rows = try Row.fetchCursor(statement, arguments: [keys] + arguments)
         var flows: [Flow] = []
-        for (day, number) in days {
-            let rows = try Row.fetchCursor(statement, arguments: [number] + arguments)
-            while let row = try rows.next() {
-                flows.append(
-                    Flow(
-                        day: day, topic: row[1], principal: row[2], since: day.start.advanced(byMilliseconds: row[3]),
-                        use: Consumption { row[4 + $0] }))
-            }
+        while let row = try rows.next(), let day = days[row[0]] {
+            flows.append(
+                Flow(
+                    day: day, topic: row[1], principal: row[2], since: day.start.advanced(byMilliseconds: row[3]),
+                    use: Consumption { row[4 + $0] }))
         }
         return flows
     }
+}
+
+extension Sequence<Day> {
+    /// The days by the keys that an index has for them.
+    var byNumber: [Int: Day] { Dictionary(map { ($0.number, $0) }) { $1 } }
 }

@@ -38,7 +38,7 @@ public struct UsageRows {
         let known = Day(span.lowerBound).advanced(by: -1)...Day(span.upperBound).advanced(by: 1)
         guard days.overlaps(known) else { return [] }
         return try FlowTable.byDay.flows(
-            of: selection, on: days.clamped(to: known).map { ($0, $0.number) }, in: database)
+            of: selection, on: days.clamped(to: known).byNumber, in: database)
     }
 
     /// One stretch for each day of which reports may have been read, ascending.

@@ -111,7 +111,7 @@ public final class UsageSources: Sendable {
         chosen.removeAll { $0.digest != nil }
         for index in indexes {
             let name = index.environment
-            let days = chosen.filter { $0.environment == name }.map { (day: $0.day, number: $0.day.number) }
+            let days = chosen.filter { $0.environment == name }.map(\.day).byNumber
             guard !days.isEmpty else { continue }
             flows[name, default: []] += try await index.read { rows in
                 try query(name) { try FlowTable.byDay.flows(of: $0, on: days, in: rows.database) }

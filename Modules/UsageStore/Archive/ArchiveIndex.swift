@@ -150,8 +150,9 @@ package struct ArchiveRows {
 
     /// Gives a function that selects among the flows of `stretches`.
     package func flows(of stretches: [Stretch]) throws -> (UsageRows.Selection) throws -> [Flow] {
-        let days = try stretches.compactMap { stretch in
-            try column("number", of: stretch).map { (day: stretch.day, number: $0) }
+        var days: [Int: Day] = [:]
+        for stretch in stretches {
+            if let number = try column("number", of: stretch) { days[number] = stretch.day }
         }
         return { try FlowTable.byStretch.flows(of: $0, on: days, in: database) }
     }

@@ -25,8 +25,8 @@ extension SelfService {
         let flows = try await usageSources.flows(in: days) { environment, select in
             let names = Set(adopted.filter { $0.environment == environment }.map(\.topic))
             let own = try (prefixes.map { .topics(prefix: $0) } + names.sorted().map { .topic($0) }).flatMap(select)
-            let seen = Set(own.lazy.map(\.topic))
-            return own + (try select(.principals(prefix: "\(tenant)."))).filter { !seen.contains($0.topic) }
+            let used = try select(.principals(prefix: "\(tenant)."))
+            return own + used.filter { !prefixes.contains(where: $0.topic.hasPrefix) && !names.contains($0.topic) }
         }
         return try await attributed(flows, known: owned).filter { $0.owner == payer || $0.user == payer }
     }
