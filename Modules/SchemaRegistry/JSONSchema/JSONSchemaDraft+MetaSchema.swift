@@ -9,9 +9,10 @@ extension JSONSchemaDraft {
         }
         let types = #"{"enum": ["null", "boolean", "integer", "number", "string", "array", "object"]}"#
         let count = #"{"type": "integer", "minimum": 0}"#
+        // The type stands apart, or an error in a keyword would only say that the value fits neither type.
         return """
             {"$schema": "http://json-schema.org/draft-07/schema#",
-             "type": \(self == .draft4 ? #""object""# : #"["object", "boolean"]"#),
+             "allOf": [{"type": \(self == .draft4 ? #""object""# : #"["object", "boolean"]"#)}],
              "properties": {\(properties.joined(separator: ", "))},
              "definitions": {
                 "simpleTypes": \(types), "nonNegativeInteger": \(count), "nonNegativeIntegerDefault0": \(count),
