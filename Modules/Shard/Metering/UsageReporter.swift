@@ -38,8 +38,9 @@ final class UsageReporter {
         self.shard = shard
         run = shard.node.incarnation.low &+ UInt64(shard.imageOffset.rawValue)
         unsent = Deque(SavedReports.take(from: shard))
-        report(within: intervalMilliseconds)
-        if !unsent.isEmpty { sendNext() }
+        // The timer is set only once the saved reports are stored, or it would start a second sender.
+        due = shard.now.advanced(byMilliseconds: intervalMilliseconds)
+        sendNext()
     }
 
     private var intervalMilliseconds: Int64 { Int64(shard.node.settings[.usageIntervalMilliseconds]) }
