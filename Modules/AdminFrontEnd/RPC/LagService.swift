@@ -7,6 +7,9 @@ internal import Shard
 internal import WireProtocol
 
 extension AdminService {
+    /// The most offsets that are looked up at a time, since each can read a batch from the log.
+    private static let lagQuestionCountMax = 256
+
     func groupLag(_ request: Admin.GroupLagRequest) async throws -> Admin.GroupLagResponse {
         let topics = Set(request.topics)
         guard !request.groupIDs.isEmpty else {
@@ -31,46 +34,59 @@ extension AdminService {
     private func lags(of ids: [GroupID], _ topics: Set<String>) async throws(RPCError) -> [Admin.GroupLag] {
         let descriptions = await describe(ids)
         let known = await knownGroups(ifMissingIn: descriptions)
-        var lags: [Admin.GroupLag] = []
-        for description in descriptions {
-            guard let refusal = description.refusal else {
-                lags.append(try await lag(of: description, topics: topics))
-                continue
+        let lags = try await lags(of: descriptions.filter { $0.refusal == nil }, topics: topics)
+        var next = lags.makeIterator()
+        return descriptions.compactMap { description in
+            guard let refusal = description.refusal else { return next.next() }
+            return .with {
+                $0.groupID = description.group.rawValue
+                $0.error = RPCError(refusal, group: $0.groupID, known: known)
             }
-            lags.append(
-                .with {
-                    $0.groupID = description.group.rawValue
-                    $0.error = RPCError(refusal, group: $0.groupID, known: known)
-                })
         }
-        return lags
     }
 
+    /// Asks the leaders for all groups at once, and only once for an offset at which several groups stand.
+    ///
     /// - Parameter topics: The topics to include, or empty for all.
-    func lag(of group: GroupFacts, topics: Set<String>) async throws(RPCError) -> Admin.GroupLag {
-        let partitions = try await partitions(of: group).filter {
-            topics.isEmpty || topics.contains($0.partition.topic)
+    private func lags(of groups: [GroupFacts], topics: Set<String>) async throws(RPCError) -> [Admin.GroupLag] {
+        guard !groups.isEmpty else { return [] }
+        let partitions = try await partitions(of: groups).map { ofGroup in
+            ofGroup.filter { topics.isEmpty || topics.contains($0.partition.topic) }
         }
-        let answers = await look(
-            up: partitions.map {
-                PartitionQuestion(
-                    topic: $0.partition.topic, partition: $0.partition.partition, offset: $0.committed?.offset)
-            })
+        var places: [PartitionQuestion: Int] = [:]
+        var questions: [PartitionQuestion] = []
+        let asked = partitions.map { ofGroup in
+            ofGroup.map { each in
+                let question = PartitionQuestion(
+                    topic: each.partition.topic, partition: each.partition.partition, offset: each.committed?.offset)
+                let place = places[question] ?? questions.count
+                if places.updateValue(place, forKey: question) == nil { questions.append(question) }
+                return (partition: each, place: place)
+            }
+        }
+        var answers: [Result<PartitionAnswer, RPCError>] = []
+        for start in stride(from: 0, to: questions.count, by: Self.lagQuestionCountMax) {
+            answers += await look(up: Array(questions[start...].prefix(Self.lagQuestionCountMax)))
+        }
         let now = await ask { $1($0.wallClock) }
-        return .with {
-            $0.groupID = group.group.rawValue
-            $0.state = group.state.rawValue
-            $0.partitions = zip(partitions, answers).map { lag($0, $1, at: now) }
-            $0.sumUp()
+        return zip(groups, asked).map { group, asked in
+            .with {
+                $0.groupID = group.group.rawValue
+                $0.state = group.state.rawValue
+                $0.partitions = asked.map { lag($0.partition, answers[$0.place], at: now) }
+                $0.sumUp()
+            }
         }
     }
 
-    private func partitions(of group: GroupFacts) async throws(RPCError) -> [GroupPartition] {
-        let fetched = await committedOffsets([group.group])
-        if let refusal = fetched.first?.refusal { throw RPCError(refusal, group: group.group.rawValue) }
-        var committed: [TopicPartition: CommittedOffset] = [:]
-        for partition in fetched.first?.partitions ?? [] { committed[partition.partition] = partition.committed }
-        return group.partitions(committed: committed, in: await image())
+    private func partitions(of groups: [GroupFacts]) async throws(RPCError) -> [[GroupPartition]] {
+        let (offsets, image) = (await committedOffsets(groups.map(\.group)), await image())
+        return try zip(groups, offsets).map { group, fetched throws(RPCError) in
+            if let refusal = fetched.refusal { throw RPCError(refusal, group: group.group.rawValue) }
+            var committed: [TopicPartition: CommittedOffset] = [:]
+            for partition in fetched.partitions { committed[partition.partition] = partition.committed }
+            return group.partitions(committed: committed, in: image)
+        }
     }
 
     private func lag(

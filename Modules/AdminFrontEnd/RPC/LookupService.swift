@@ -9,7 +9,7 @@ internal import StorageEngine
 internal import WireProtocol
 
 /// A question about one partition, wherever its leader is.
-struct PartitionQuestion: Sendable {
+struct PartitionQuestion: Hashable, Sendable {
     let topic: String
     let partition: PartitionIndex
     /// Find the first record at or after this time.
