@@ -22,7 +22,7 @@ public struct TrustFile: Sendable {
         return certificates
     }
 
-    package static func certificates(in pem: String) -> String {
+    private static func certificates(in pem: String) -> String {
         var (certificates, block) = ("", [Substring]())
         for line in pem.split(whereSeparator: \.isNewline).map({ $0.drop(while: \.isWhitespace) }) {
             if line.hasPrefix(begin) {

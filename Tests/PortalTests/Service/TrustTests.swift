@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Foundation
 import PortalService
 import Testing
 
@@ -29,14 +30,20 @@ struct TrustTests {
         }
     }
 
-    @Test("applications get only the certificates of a trust file")
-    func certificates() {
+    @Test("applications get only the certificates that a trust file has now")
+    func certificates() throws {
         func block(_ label: String, _ text: String) -> String {
             "-----BEGIN \(label)-----\n\(text)\n-----END \(label)-----\n"
         }
         let (first, second) = (block("CERTIFICATE", "AAAA"), block("CERTIFICATE", "BBBB"))
         let key = block("PRIVATE KEY", "CCCC")
         let file = "Bag Attributes\r\n\(first)-----BEGIN CERTIFICATE-----\ncut off\n\(key)\(second)\(key)"
-        #expect(TrustFile.certificates(in: file) == first + second)
+        let url = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString)
+        defer { try? FileManager.default.removeItem(at: url) }
+        let trust = TrustFile(path: url.path)
+        for (text, expected) in [(file, first + second), (second, second), (key, nil)] {
+            try Data(text.utf8).write(to: url)
+            #expect((try? trust.certificates()) == expected)
+        }
     }
 }

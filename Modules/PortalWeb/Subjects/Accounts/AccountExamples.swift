@@ -33,7 +33,7 @@ extension PersonPage {
 extension LinkPage {
     static let examples = [
         LinkPage(
-            heading: "An invitation to payments", url: "https://portal.example.com/invitation?code=x7Kq",
+            heading: "An invitation to the team payments", url: "https://portal.example.com/invitation?code=x7Kq",
             until: "1 May 2028", power: "Whoever opens it, signed in as bob@example.com, joins the team.",
             backHref: .team("payments"))
     ]

@@ -31,7 +31,7 @@ extension PortalPages {
                 let team = try visit.part("team")
                 let link = try await service.makeInvitationLink(for: visit.values["email"], to: team, by: visit.account)
                 return LinkPage(
-                    "An invitation to \(team)", link, to: .invitation, at: visit.origin,
+                    "An invitation to the team \(team)", link, to: .invitation, at: visit.origin,
                     power: "Whoever opens it, signed in as \(link.email), joins the team.", back: .team(team)
                 ).answer(at: .teams)
             },
@@ -39,8 +39,8 @@ extension PortalPages {
                 let code = visit.values["code"]
                 let invitation = try await service.invitation(code: code, for: visit.account)
                 let form = FormView(
-                    heading: "Join \(invitation.tenant)",
-                    intro: "The team invites you as \(invitation.role.rawValue).",
+                    heading: "Join the team \(invitation.tenant)",
+                    intro: "The team invites you as \(invitation.role.name).",
                     action: PagePath.invitation.with("code", code), csrf: visit.session.csrfToken, groups: [],
                     submit: "Join the team", cancelHref: .home)
                 return .page(PageView(form, at: .teams))

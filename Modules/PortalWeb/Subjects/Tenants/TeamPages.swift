@@ -227,7 +227,7 @@ extension RosterEntry {
 }
 
 extension TenantRole {
-    fileprivate var name: String { self == .admin ? "administrator" : rawValue }
+    var name: String { self == .admin ? "administrator" : rawValue }
 
     fileprivate var meaning: String {
         switch self {
