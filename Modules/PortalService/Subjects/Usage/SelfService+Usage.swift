@@ -28,7 +28,7 @@ package struct UsageSummary: Sendable {
     package var days: ClosedRange<Day>
     /// Sorted by day, topic, application and environment.
     package var items: [Item]
-    /// Sentences that say which usage is missing or estimated.
+    /// Sentences that say which usage is missing.
     package var warnings: [String]
 
     package var total: Consumption { items.reduce(into: Consumption()) { $0 += $1.use } }
@@ -60,7 +60,7 @@ extension SelfService {
             days: days,
             items: items.sorted { $0.key.order < $1.key.order }
                 .map { UsageSummary.Item(key: $0.key, use: $0.value.use, groups: $0.value.groups.sorted()) },
-            warnings: try await warnings(about: days))
+            warnings: try await warnings(about: days, includesEstimates: false))
     }
 
     private func groups(of wanted: Set<Endpoints>, since start: Timestamp) async throws -> [Endpoints: [String]] {

@@ -6,8 +6,10 @@ internal import UsageStore
 
 extension SelfService {
     /// Sentences that say which usage of `days` is missing or estimated.
-    func warnings(about days: ClosedRange<Day>) async throws -> [String] {
-        try await usageSources.coverage().flaws(in: days).map { $1.warning(about: $0) }
+    func warnings(about days: ClosedRange<Day>, includesEstimates: Bool = true) async throws -> [String] {
+        try await usageSources.coverage().flaws(in: days).compactMap { environment, flaw in
+            if case .estimated = flaw, !includesEstimates { nil } else { flaw.warning(about: environment) }
+        }
     }
 }
 
