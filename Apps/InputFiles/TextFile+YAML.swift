@@ -27,7 +27,7 @@ extension TextFile {
         return documents.first
     }
 
-    /// Names the last no-break space up to a line. Text that is pasted from a web page has them, and no editor shows them.
+    /// Names the last no-break space up to a line. Text pasted from a web page has them, and they look like spaces.
     private func noBreakSpace(upTo line: Int) -> String? {
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false).prefix(line)
         return lines.lastIndex { $0.contains("\u{a0}") }.map {
