@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension MetricCatalogue {
-    public static let portalReady = Metric("myelin_portal_ready", .gauge, help: "1 while the portal can read its rows.")
+    public static let portalReady = Metric(
+        "myelin_portal_ready", .gauge, help: "1 while the portal can read its rows and store changes.")
     public static let portalWaiting = Metric(
         "myelin_portal_waiting", .gauge, help: "Things that were decided and that their clusters do not have yet.")
 
