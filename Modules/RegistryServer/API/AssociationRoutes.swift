@@ -103,8 +103,8 @@ extension RegistryCall {
 extension SubjectAccess {
     fileprivate func owns(_ subject: SubjectName) -> Bool { allows(.alterConfigs, subject) || allows(.delete, subject) }
 
-    /// Those associations of one resource that the client may end. Either side may: the owner of the subject, or a client
-    /// that may configure the topic. Clients choose the resource's id, so the others can be a stranger's.
+    /// Those associations of one resource that the client may end. Either side may: the subject's owner, or a
+    /// client that may configure the topic. Clients choose the resource's id, so the others can be a stranger's.
     ///
     /// - Throws: If there are some, and the client may end none.
     fileprivate func removable(_ associations: [Association]) throws(RegistryRefusal) -> [Association] {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension JSONValue {
-    /// Replaces the comments of a document, `// …` and `/* … */`, with spaces, so that errors keep their line and column.
+    /// Replaces comments, `// …` and `/* … */`, with spaces, so that errors keep their line and column.
     ///
     /// A comment without an end stays, for the parser to refuse.
     package static func removingComments(from text: String) -> [UInt8] {
