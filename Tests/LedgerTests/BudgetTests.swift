@@ -52,6 +52,7 @@ struct BudgetTests {
     func recreation() throws {
         var world = try world()
         try world.decide { try $0.deleteTenant("pay", by: $1) }
+        try world.decide { try $0.freeName("pay", by: $1) }
         world.now = world.now.advanced(byMilliseconds: 1)
         try world.decide { try $0.createTenant("pay", by: $1) }
         #expect(try world.rows.budget(of: "pay") == nil)

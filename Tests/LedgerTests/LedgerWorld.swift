@@ -18,9 +18,11 @@ struct JSONRows: Rows {
     }
 
     func all<R: Row>(_ type: R.Type, where member: String, is value: String) throws -> [R] {
-        try all(type).filter { row in
-            Mirror(reflecting: row).children.contains { $0.label == member && "\($0.value)" == value }
+        try documents.filter { key, document in
+            try key.kind == R.kind
+                && (JSONSerialization.jsonObject(with: document) as? [String: Any])?[member] as? String == value
         }
+        .keys.map(\.id).sorted().compactMap { try find(type, $0) }
     }
 
     func all<R: Row>(_ type: R.Type) throws -> [R] {
