@@ -191,7 +191,7 @@ package final class KafkaConnection: FrameHandler {
     /// How long a connection whose login has ended stays open for the responses that it is owed.
     private static let logoutMilliseconds: Int64 = 1_000
 
-    /// Takes no more requests and closes the connection. A client that changes its own password still gets the response.
+    /// Takes no more requests and closes the connection. A client that changes its own password still gets a response.
     func logOut() {
         shard.kafka.metrics.count(.revoked)
         shard.kafka.loggedInConnections[ObjectIdentifier(self)] = nil
