@@ -135,7 +135,7 @@ def test_lost_rules_come_back_and_those_of_operators_stay(portal):
 
 def test_a_name_that_is_in_use_cannot_be_taken(portal, tmp_path):
     portal.node.myelin("topic", "create", "__debezium-heartbeat.stock.db")
-    portal.node.myelin("group", "reset-offsets", "billing.main", "--topic", "__debezium-heartbeat.stock.db", "--to-earliest", "--yes")
+    portal.node.myelin("group", "reset-offsets", "billing.main", "--topic", "__debezium-heartbeat.stock.db", "--to", "earliest", "--yes")
     portal.node.myelin("acl", "allow", "--user", "eve", "--operation", "read", "--topic", "planned.*")
     register(portal, "com.example.Order", tmp_path)
     account = portal.account()
