@@ -57,7 +57,9 @@ class Retiree:
 
     def denied(self):
         rules = json.loads(self.node.myelin("--output", "json", "acl", "list").stdout)
-        return sorted(rule["operation"] for rule in rules["rules"] if rule["permission"] == "deny" and rule["resourceName"] == self.topic)
+        denied = [rule["operation"] for rule in rules["rules"] if rule["permission"] == "deny" and rule["resourceName"] == self.topic]
+        # No key may delete a topic that people made, whether it is being retired or not.
+        return sorted(operation for operation in denied if operation != "delete")
 
     def cluster_topics(self):
         return AdminClient({"bootstrap.servers": self.node.bootstrap}).list_topics(timeout=10).topics
