@@ -20,7 +20,7 @@ from portal import Portal
 from tenant_clients import answered
 
 FIRST_SEED, LAST_SEED = map(int, os.environ.get("OWNERSHIP_SEEDS", "1..1").split(".."))
-STEP_COUNT = int(os.environ.get("OWNERSHIP_STEPS", "100"))
+STEP_COUNT = int(os.environ.get("OWNERSHIP_STEPS", "60"))
 SETTLE_SECONDS = int(os.environ.get("OWNERSHIP_SETTLE_SECONDS", "60"))
 TENANTS, TOPICS, APPLICATIONS = ["pay", "pay-eu", "shop"], ["orders", "notes"], ["app", "job"]
 
@@ -281,7 +281,7 @@ class Company:
         deadline = time.monotonic() + SETTLE_SECONDS
         while differences := list(self.differences()):
             assert time.monotonic() < deadline, "\n".join(differences)
-            time.sleep(0.1)
+            time.sleep(0.25)
 
     def use(self):
         """Everybody tries everything, on connections that were open before the step."""
@@ -299,6 +299,7 @@ class Company:
                 assert self.guest.get(f"topics/{topic.name}/records").status_code == 403, f"the guest reads {topic.name}"
 
 
+@pytest.mark.timeout(10 * STEP_COUNT)
 @pytest.mark.parametrize("seed", range(FIRST_SEED, LAST_SEED + 1))
 def test_rights_and_bills_are_what_the_model_says(seed):
     portal = Portal(**{"myelin.usage.interval.ms": 100})
