@@ -152,7 +152,7 @@ def test_forms_sign_ins_and_refusals_are_in_the_audit_log(portal):
     assert "isPlatformAdmin=true" in appointment["status_detail"]
     expected = {
         ("POST /api/v1/accounts", "done"), ("Login", "done"), ("Login", "failed"), ("POST /teams/new", "done"),
-        ("POST /teams/new", "failed"), ("GET /accounts", "denied")}
+        ("POST /teams/new", "failed"), ("GET /accounts", "denied"), ("PATCH /api/v1/accounts/{account}", "done")}
     until(lambda: {(one["activity_name"], one["status_code"]) for one in portal.audit("--user", account.email)} == expected)
 
 
