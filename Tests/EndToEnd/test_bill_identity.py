@@ -90,7 +90,7 @@ def test_a_stranger_with_a_freed_name_has_nothing_of_the_old_bill(portal):
     own, former = statement(new, "hr"), statement(root, "hr~1")
     assert (own["costCentre"], former["costCentre"]) == ("new", "old")
     assert own["sum"] < 7700 <= former["sum"]
-    assert ok(new.get("topics/hr.pay/costs"))["users"][0]["bytesIn"] == written(own)["production"]
+    assert sum(user["bytesIn"] for user in ok(new.get("topics/hr.pay/costs"))["users"]) == written(own)["production"]
     assert new.get(f"tenants/hr~1/statements/{MONTH}").status_code == 404
     balance = ok(root.get(f"trial-balance/{MONTH}"))
     assert balance["debit"] == balance["credit"] >= 7700

@@ -99,7 +99,7 @@ private struct Audit {
     // MARK: Reads
 
     private func fates(in partition: PartitionEvidence, _ index: PartitionIndex) -> [(group: String, fates: Fates)] {
-        // Only the sibling that is furthest behind matters. Of the two such groups of a user, one is not the group itself.
+        // Only the sibling that is furthest behind matters, and that is one of a user's two hindmost groups.
         var hindmost: [String: [(committed: Offset, group: String)]] = [:]
         for group in evidence.groups {
             guard let committed = group.positions[index]?.committed else { continue }
