@@ -77,7 +77,8 @@ struct PersonTests {
         try name(Self.bob, .admin)
         let claimed = try rows.signIn(Self.bob, sub: "eve", isProved: false, by: SignInRules(admins: [Self.bob]))
         #expect(try rows.role(of: claimed, in: "pay") == nil)
-        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .admin)
+        let signedIn = try rows.signIn(Self.bob)
+        #expect(try rows.role(of: signedIn, in: "pay") == .admin)
         #expect(throws: TenancyRefusal.self) { try rows.signIn(Self.bob, sub: "eve", isProved: false) }
     }
 
@@ -98,14 +99,16 @@ struct PersonTests {
         let stranger = try register()
         try name(Self.bob, .developer)
         #expect(try rows.role(of: stranger, in: "pay") == nil && entry()?.standing == .invited)
-        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .developer && entry()?.standing == .proved)
+        let signedIn = try rows.signIn(Self.bob)
+        #expect(try rows.role(of: signedIn, in: "pay") == .developer && entry()?.standing == .proved)
     }
 
     @Test("a member that an earlier version stored without an account gets the role at a proved sign-in")
     mutating func earlierMember() throws {
         try name(Self.bob, .admin)
         try storeInvitationAsMember()
-        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .admin)
+        let signedIn = try rows.signIn(Self.bob)
+        #expect(try rows.role(of: signedIn, in: "pay") == .admin)
         #expect(try rows.roster(of: "pay").map(\.standing) == [.proved, .proved])
     }
 
@@ -165,7 +168,8 @@ struct PersonTests {
         #expect(throws: TenancyRefusal.self) { try name(Self.bob, nil) }
         try name(Self.bob, .viewer)
         #expect(try rows.role(of: bob, in: "pay") == .developer && entry()?.role == .viewer)
-        #expect(try rows.role(of: rows.signIn(Self.bob), in: "pay") == .viewer)
+        let signedIn = try rows.signIn(Self.bob)
+        #expect(try rows.role(of: signedIn, in: "pay") == .viewer)
         try rows.signIn(Self.bob, groups: ["payments"])
         try name(Self.bob, nil)
         #expect(try rows.role(of: bob, in: "pay") == .developer)
