@@ -118,7 +118,7 @@ public enum Admin {
         quotaList, quotaAlter, policyList, policyAlter, policyTest,
         brokerState, offsetLookup, quotaReport,
         accessList, accessAlter, userList, userAlter,
-        roleAlter, authenticate, userRotate, auditAppend, registry,
+        roleAlter, userRotate, auditAppend, authenticate, registry,
         usageStart, usageRecount,
     ]
     public static let methods = catalogue.map(\.descriptor)

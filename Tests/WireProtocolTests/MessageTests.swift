@@ -149,8 +149,9 @@ struct MessageTests {
         #expect(Admin.methods.map(\.id) == Admin.methods.map(\.id).sorted())
         let catalogue = Catalogue.admin.text
         for method in Admin.methods where method.isMutating {
-            let request = "message \(method.name)Request\n"
-            let body = catalogue.components(after: request)
+            let lines = catalogue.split(separator: "\n").drop { !$0.contains(" \(method.name) unary ") }
+            let request = lines.dropFirst().first?.drop { $0 == " " } ?? ""
+            let body = catalogue.components(after: "message \(request)\n")
             #expect(body.contains("validateOnly bool"), "\(method.name)")
         }
     }
