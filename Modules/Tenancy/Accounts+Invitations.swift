@@ -71,6 +71,8 @@ extension Draft {
             return put(invitation)
         }
         guard try find(Invitation.self, invitation.id) == nil else { return put(invitation) }
+        let isDoubted = try account.provedAt == nil && find(FormerAddress.self, FormerAddress(account.email).id) != nil
+        guard try !isDoubted || find(Member.self, invitation.id) != nil else { return put(invitation) }
         try setMember(account, of: tenant, ownRole: role)
     }
 

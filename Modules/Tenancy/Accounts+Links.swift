@@ -24,9 +24,12 @@ public struct OneTimeLink: Row {
     public var purpose: Purpose
     /// Whether it also makes the account an enabled platform administrator. Only the cluster's operator sets it.
     public var appoints: Bool?
+    /// The account that made it, and without whose rights it does not work. Nil for the cluster's operator.
+    public var madeBy: String?
     public var expiresAt: Timestamp
 
-    public init(code: String, for email: String, _ purpose: Purpose, at now: Timestamp) {
+    public init(code: String, for email: String, _ purpose: Purpose, by maker: Account? = nil, at now: Timestamp) {
+        madeBy = maker?.email
         (id, account, self.purpose) = (Self.id(of: code), Account.id(of: email), purpose)
         expiresAt = now.advanced(byMilliseconds: purpose.lifeMilliseconds)
     }
@@ -55,7 +58,13 @@ extension Rows {
     }
 
     private func link(_ code: String, at now: Timestamp) throws -> OneTimeLink? {
-        try find(OneTimeLink.self, OneTimeLink.id(of: code)).flatMap { $0.expiresAt > now ? $0 : nil }
+        guard let link = try find(OneTimeLink.self, OneTimeLink.id(of: code)), link.expiresAt > now else { return nil }
+        guard let email = link.madeBy else { return link }
+        guard let maker = try find(Account.self, email), !maker.isDisabled else { return nil }
+        switch link.purpose {
+        case .password: return maker.isPlatformAdmin ? link : nil
+        case .invitation(let tenant): return try role(of: maker, in: tenant) == .admin ? link : nil
+        }
     }
 
     fileprivate func namedRole(of email: String, in tenant: String) throws -> TenantRole? {
@@ -75,7 +84,7 @@ extension Draft {
         guard try find(Account.self, Account.id(of: email)) != nil else {
             throw TenancyRefusal.notFound("account", name: email)
         }
-        return try replaceLinks(by: OneTimeLink(code: code, for: email, .password, at: now))
+        return try replaceLinks(by: OneTimeLink(code: code, for: email, .password, by: admin, at: now))
     }
 
     /// Uses a password link up, and ends the account's sessions.
@@ -97,7 +106,7 @@ extension Draft {
         guard try namedRole(of: Account.id(of: email), in: tenant) != nil else {
             throw TenancyRefusal.notFound("member", name: email)
         }
-        return try replaceLinks(by: OneTimeLink(code: code, for: email, .invitation(tenant: tenant), at: now))
+        return try replaceLinks(by: OneTimeLink(code: code, for: email, .invitation(tenant: tenant), by: admin, at: now))
     }
 
     /// Uses an invitation link up, and gives the account its role.

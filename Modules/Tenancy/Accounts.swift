@@ -102,6 +102,7 @@ extension Draft {
         for link in try all(OneTimeLink.self, where: "account", is: account.email) { delete(link) }
         for token in try all(AccessToken.self, where: "account", is: account.email) { delete(token) }
         delete(account)
+        put(FormerAddress(account.email))
     }
 
     public mutating func addToken(

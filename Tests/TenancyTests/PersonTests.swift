@@ -157,6 +157,22 @@ struct PersonTests {
         #expect(throws: TenancyRefusal.self) { try name(ann.email, nil) }
     }
 
+    @Test("a link ends with the rights of the account that made it", arguments: [false, true])
+    mutating func leaver(isShutOut: Bool) throws {
+        let sam = try register("sam@example.com")
+        for email in [sam.email, Self.bob] { try name(email, .admin) }
+        _ = try rows.decide { try $0.makeInvitationLink(code: "c", for: Self.bob, to: "pay", by: sam) }
+        if isShutOut {
+            _ = try rows.decide { [boss] in
+                try $0.editAccount(sam.email, isDisabled: true, isPlatformAdmin: nil, by: boss)
+            }
+        } else {
+            try name(sam.email, .developer)
+        }
+        let bob = try register()
+        #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.acceptInvitation(code: "c", by: bob) } }
+    }
+
     // MARK: Groups
 
     @Test("a group raises a role for as long as the provider names it, and the tenant does")
@@ -219,6 +235,9 @@ struct PersonTests {
         let next = try register(at: 2_000)
         #expect(try rows.roster(of: "pay").count == 1 && rows.roster(of: "web").count == 1)
         #expect(try rows.find(AccessToken.self, "ci") == nil && !next.isMeant(by: Self.bob, at: Timestamp(1_500)))
+        // A pipeline goes on naming the address.
+        try name(Self.bob, .developer)
+        #expect(try rows.role(of: next, in: "pay") == nil && entry()?.standing == .invited)
         #expect(throws: TenancyRefusal.self) { try rows.decide { try $0.resetPassword(code: "c", hash: "new") } }
     }
 
