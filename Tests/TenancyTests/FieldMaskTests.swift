@@ -47,6 +47,11 @@ struct FieldMaskTests {
         #expect(keys == [#"{"Card":"•••"}"#, "7", #""•••""#, "•••"])
     }
 
+    @Test("a value that is a bare number is hidden")
+    func bareNumber() {
+        #expect(FieldMask(["card"]).showing(key: nil, value: .undecoded(Array("4111".utf8))).value == #""•••""#)
+    }
+
     @Test("a header is a field")
     func headers() {
         let headers = [("E-Mail", "S"), ("user", #"{"email":"S"}"#), ("trace", "abc")]

@@ -35,6 +35,7 @@ package struct FieldMask: Sendable {
         var walk = Walk(paths: paths)
         // The value goes first: a key that is one bare number is hidden if a masked field has that number.
         let value = value.map { walk.text(of: $0) }
+        walk.showsBareNumbers = true
         return (key.map { walk.text(of: $0) }, value)
     }
 
@@ -63,6 +64,8 @@ package struct FieldMask: Sendable {
         /// The strings and numbers that were hidden so far.
         var hidden: Set<String> = []
         var embeddingCount = 0
+        /// Numbers are common keys. As a whole value, a number could be the content of any field.
+        var showsBareNumbers = false
 
         mutating func text(of content: Content) -> String {
             switch content {
@@ -82,7 +85,7 @@ package struct FieldMask: Sendable {
         private mutating func maskingUnnamed(_ value: JSONValue) -> JSONValue {
             switch value {
             case .string: .string(placeholder)
-            case .number(let text) where hidden.contains(text): .string(placeholder)
+            case .number(let text) where !showsBareNumbers || hidden.contains(text): .string(placeholder)
             case .array(let elements): .array(elements.map { maskingUnnamed($0) })
             default: masking(value, below: paths)
             }
