@@ -106,7 +106,8 @@ extension Draft {
         guard try namedRole(of: Account.id(of: email), in: tenant) != nil else {
             throw TenancyRefusal.notFound("member", name: email)
         }
-        return try replaceLinks(by: OneTimeLink(code: code, for: email, .invitation(tenant: tenant), by: admin, at: now))
+        return try replaceLinks(
+            by: OneTimeLink(code: code, for: email, .invitation(tenant: tenant), by: admin, at: now))
     }
 
     /// Uses an invitation link up, and gives the account its role.

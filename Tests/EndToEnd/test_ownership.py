@@ -2,12 +2,14 @@
 """What belongs to whom: the rules that the portal derives, and the names of tenants."""
 
 import json
+import re
 
 import pytest
+import requests
 from confluent_kafka import KafkaError, KafkaException, TopicCollection
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import Node
-from portal import Portal
+from portal import PASSWORD, Portal
 from tenant_clients import Team, answered, until, values
 
 
@@ -94,6 +96,29 @@ def test_rights_follow_the_owner(portal):
     shop.grant(former, topic, "write")
     assert former.write(topic, values(1)) == []
     assert delete(former, topic) == KafkaError.TOPIC_AUTHORIZATION_FAILED
+
+
+def test_a_transfer_is_made_on_the_page_shows_on_the_applications_and_outlasts_an_old_file(portal, tmp_path):
+    pay, shop = Team(portal, "pay"), Team(portal, "shop")
+    former, new, topic = pay.application("app"), shop.application("app"), pay.topic("gift")
+    browser = requests.Session()
+    browser.trust_env = False
+
+    def submit(page, action, **fields):
+        text = browser.get(portal.address + page).text
+        token = re.search(rf'action="{action}"[^>]*>\s*<input type="hidden" name="csrf" value="(\w+)"', text)[1]
+        assert browser.post(portal.address + action, data=fields | {"csrf": token}).status_code == 200
+
+    submit("/sign-in", "/sign-in", email=portal.administrator.email, password=PASSWORD)
+    submit(f"/topics/{topic}", f"/topics/{topic}/owner", team=shop.name)
+    for application, right in ((former, f"only as {shop.name} grants it"), (new, "write and read")):
+        assert f"{topic}</a></th><td>{right}" in browser.get(f"{portal.address}/applications/{application.name}").text
+
+    (file := tmp_path / "pay.yaml").write_text(f"topics: [{topic}]")
+    token = portal.administrator.session.headers["authorization"].removeprefix("Bearer ")
+    plan = portal.node.myelin(
+        "plan", "-f", str(file), check=False, environment={"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": token})
+    assert plan.returncode != 0 and f"belongs to tenant '{shop.name}'" in plan.stderr
 
 
 def test_a_grant_ends_with_its_topic_although_the_name_is_back(portal):

@@ -197,5 +197,5 @@ def test_the_pages_offer_the_program_and_the_keys(portal, ann):
     assert "changelog__payments." in submit(page, f"{page}/program", program="quix-streams")
     assert "Save quix_settings.py" in browser.get(f"{portal.address}{page}/program").text
     assert "A second key for payments.mirror" in submit(page, f"{page}/keys")
-    assert re.findall(r"It got key (\d)", browser.get(portal.address + page).text) == ["1", "2"]
-    assert re.findall(r"It got key (\d)", submit(page, f"{page}/keys/1/end")) == ["2"]
+    assert re.findall(r"Key (\d) was issued", browser.get(portal.address + page).text) == ["1", "2"]
+    assert re.findall(r"Key (\d) was issued", submit(page, f"{page}/keys/1/end")) == ["2"]

@@ -56,7 +56,7 @@ extension Change {
     func refusal(_ violation: ViolationView) -> Failure {
         Failure(
             "\(place): \(subject): '\(violation.field)' \(violation.rule)",
-            advice: violation.validValue.isEmpty ? [] : ["This would be taken: \(violation.validValue)"])
+            advice: violation.validValue.isEmpty ? [] : ["A valid value: \(violation.validValue)"])
     }
 }
 

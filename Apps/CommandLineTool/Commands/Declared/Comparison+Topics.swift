@@ -68,6 +68,11 @@ extension Comparison {
             )
         }
         try check(.admin, in: topic.owner, at: topic.place)
+        guard owner.isEmpty || topic.namesOwner else {
+            throw impossible(
+                topic.place, "topic '\(topic.name)' belongs to tenant '\(owner)'",
+                advice: "Take it out of this file, or write 'owner: \(topic.owner)' to take it back.")
+        }
         change.fields.insert(Change.Field("owner", from: owner, to: topic.owner), at: 0)
         return PortalCall(
             .put, "topics", topic.name, "owner", query: ["environment": known.environment],

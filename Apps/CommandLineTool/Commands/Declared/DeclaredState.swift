@@ -32,6 +32,8 @@ struct DeclaredState {
     struct Topic {
         let name: String
         let owner: String
+        /// False where the owner follows from the name.
+        var namesOwner = false
         var description: String?
         var classification: OwnedTopic.Classification?
         var maskedFields: [String]?
@@ -136,6 +138,7 @@ extension DeclaredState.Topic {
             throw value.wrong("nothing says whose topic '\(name)' is", advice: "Add 'owner: TENANT'.")
         }
         self.init(name: name, owner: owner, place: value.place)
+        namesOwner = fields["owner"] != nil
         description = try fields["description"]?.optionalText("description")
         classification = try fields["classification"]?.word("classification")
         maskedFields = try fields["maskedFields"]?.list("maskedFields").map { try $0.text("maskedFields") }

@@ -171,7 +171,7 @@ extension Failure {
                 isKnown ? "the token is not valid at \(url)" : "the portal at \(url) requires a login",
                 advice: ["Log in: myelin portal login \(url)", "In a pipeline: set MYELIN_TOKEN"])
         } else {
-            self.init(problem.detail, advice: problem.validValue.map { ["This would be taken: \($0)"] } ?? [])
+            self.init(problem.detail, advice: problem.validValue.map { ["A valid value: \($0)"] } ?? [])
         }
     }
 }

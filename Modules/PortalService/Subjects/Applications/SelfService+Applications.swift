@@ -66,6 +66,17 @@ extension SelfService {
         }
     }
 
+    /// The topics whose owner is not what their name says: the tenant's own that lie outside its prefix, and those under
+    /// its prefix that another tenant owns.
+    package func transferredTopics(of application: ClientApplication) async throws -> [OwnedTopic] {
+        try await store.read { rows in
+            let adopted = try rows.all(OwnedTopic.self, where: "tenant", is: application.tenant)
+                .filter { !application.claims.cover(.topic, $0.name) }
+            return try (adopted + rows.all(OwnedTopic.self, where: "takenFrom", is: application.tenant))
+                .filter { $0.environment == application.environment }
+        }
+    }
+
     /// The access that an application has to the topics of other tenants.
     package func grants(of application: ClientApplication) async throws -> [TopicAccess] {
         try await store.read { rows in

@@ -158,6 +158,12 @@ extension PortalPages {
         let application = try await self.application(visit)
         let role = try await service.role(of: visit.account, in: application.tenant) ?? .viewer
         let granted = try await service.grants(of: application)
+        let transferred = try await service.transferredTopics(of: application).map { topic in
+            ApplicationPage.Grant(
+                topic: topic.name, topicHref: href(topic),
+                operation: topic.tenant == application.tenant ? "write and read" : "only as \(topic.tenant) grants it",
+                until: nil)
+        }
         let view = ApplicationPage(
             application: application.user, team: application.tenant, program: application.program.title,
             settingsHref: application.program == .client
@@ -166,11 +172,12 @@ extension PortalPages {
             keys: application.keys.map { ApplicationPage.Key(number: $0.number, issued: TimeText($0.issuedAt)) },
             trouble: application.trouble.map { "The cluster does not know it yet: \($0.reason). It is tried again." },
             claims: application.claims.filter { $0.name != "\(application.tenant)." }.map(ApplicationPage.Claim.init),
-            grants: granted.map {
-                ApplicationPage.Grant(
-                    topic: $0.topic, topicHref: href(.topic($0.topic), in: $0.environment),
-                    operation: $0.operation.rawValue, until: $0.expiresAt.map(Words.date))
-            }, actions: actions(on: application, role: role, csrf: visit.session.csrfToken))
+            grants: transferred
+                + granted.map {
+                    ApplicationPage.Grant(
+                        topic: $0.topic, topicHref: href(.topic($0.topic), in: $0.environment),
+                        operation: $0.operation.rawValue, until: $0.expiresAt.map(Words.date))
+                }, actions: actions(on: application, role: role, csrf: visit.session.csrfToken))
         return .page(PageView(application.user, at: .applications, view))
     }
 

@@ -118,19 +118,18 @@ extension PortalPages {
     private func actions(on view: TopicView, isRetiring: Bool, _ visit: Visit) async -> [ActionView] {
         let (topic, csrf) = (view.topic, visit.session.csrfToken)
         guard view.role == .admin else { return [] }
-        guard !topic.tenant.isEmpty else {
-            return [
-                ActionView(
-                    csrf: csrf, does: "Say who owns it",
-                    consequence: "Its administrators then decide who may use it. Its name stays as it is.",
-                    button: "Save", href: href(.owner(of: topic.name), in: topic.environment),
-                    fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
-            ]
-        }
+        let transfer = ActionView(
+            csrf: csrf, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
+            consequence: "Its administrators then decide who may use it. Its name stays as it is.",
+            button: "Save", href: href(.owner(of: topic.name), in: topic.environment),
+            fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
+        guard !topic.tenant.isEmpty else { return [transfer] }
         let retire = ActionView(
             csrf: csrf, does: "Retire the topic in steps", consequence: Self.retirementSteps,
             button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
-        return (isRetiring ? [] : [retire]) + [await deletion(of: topic, visit)]
+        return (visit.account.isPlatformAdmin ? [transfer] : []) + (isRetiring ? [] : [retire]) + [
+            await deletion(of: topic, visit)
+        ]
     }
 
     /// Example programs for the first of the account's applications that may use the topic; empty if none may.
