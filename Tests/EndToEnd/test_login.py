@@ -344,12 +344,20 @@ def test_clients_prove_themselves_again_without_losing_their_connection(provider
             lifetime = int.from_bytes(rest[-8:], "big")
             assert error == 0
             assert 0 < lifetime <= 15_000
-            deadline = time.monotonic() + 18
+
+            def logins_beyond_connections():
+                logins = guarded.metric('myelin_logins_total{mechanism="SCRAM-SHA-512",outcome="succeeded"}')
+                return logins - guarded.metric("myelin_connections_accepted_total")
+
+            # The first request of an admin client may leave a connection in the middle of its login.
+            for _ in range(20):
+                assert client.asks()
+                time.sleep(0.1)
+            before, deadline = logins_beyond_connections(), time.monotonic() + 16
             while time.monotonic() < deadline:
                 assert client.asks()
                 time.sleep(0.1)
-            logins = guarded.metric('myelin_logins_total{mechanism="SCRAM-SHA-512",outcome="succeeded"}')
-            assert logins >= guarded.metric("myelin_connections_accepted_total")
+            assert logins_beyond_connections() > before
             assert guarded.metric('myelin_frames_rejected_total{reason="not_logged_in"}') == 0
             connection.send(connection.request(wire.METADATA, 1, wire.array([])))
             assert connection.receive() is None
