@@ -333,6 +333,15 @@ def test_a_connection_stays_its_first_users(guarded):
         assert connection.receive() is None
 
 
+@pytest.mark.parametrize("mechanism", MECHANISMS[:3])
+def test_a_connection_can_log_in_again(guarded, mechanism):
+    user, secret = guarded.add_user()
+    with wire.Connection(guarded.port) as connection:
+        for _ in range(2):
+            converse(connection, mechanism, user, secret)
+            assert is_served(connection)
+
+
 def test_clients_prove_themselves_again_without_losing_their_connection(provider):
     # librdkafka logs in again when a tenth of the session is left, which has to be enough on a busy machine too.
     guarded = Guarded(provider, **{"connections.max.reauth.ms": 15_000})
