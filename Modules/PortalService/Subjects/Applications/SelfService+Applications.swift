@@ -66,8 +66,8 @@ extension SelfService {
         }
     }
 
-    /// The topics whose owner is not what their name says: the tenant's own that lie outside its prefix, and those under
-    /// its prefix that another tenant owns.
+    /// The topics whose owner is not what their name says: the tenant's own that lie outside its prefix, and those
+    /// under its prefix that another tenant owns.
     package func transferredTopics(of application: ClientApplication) async throws -> [OwnedTopic] {
         try await store.read { rows in
             let adopted = try rows.all(OwnedTopic.self, where: "tenant", is: application.tenant)
