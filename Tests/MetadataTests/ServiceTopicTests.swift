@@ -15,12 +15,15 @@ struct ServiceTopicTests {
         var deciding = try Deciding(brokers: (1...brokerCount).map { (Int32($0), nil) })
         let own: [InternalTopic: [String: String]] = [
             .portal: ["delete.retention.ms": "86400000"], .schemas: ["max.message.bytes": "8388608"],
+            .portalUsage: ["cleanup.policy": "compact,delete", "retention.bytes": "-1", "retention.ms": "34646400000"],
         ]
         for topic in serviceTopics {
             let id = try deciding.run(EnsureInternalTopic(topic)).get()
             #expect(deciding.image.topic(id)?.partitions.map(\.replicas.count) == [replicaCount])
             let configs = deciding.image.configEntries(of: .topic(topic.name)).map { ($0.name, $0.value) }
-            let expected = own[topic]?.merging(["cleanup.policy": "compact", "min.insync.replicas": inSyncMin]) { $1 }
+            let expected = own[topic]?.merging(["cleanup.policy": "compact", "min.insync.replicas": inSyncMin]) {
+                own, _ in own
+            }
             #expect(Dictionary(uniqueKeysWithValues: configs) == expected)
             #expect(!InternalTopic.isInternal(topic.name))
         }
