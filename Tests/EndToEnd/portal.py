@@ -2,6 +2,7 @@
 """Accounts that call the API of a node's portal."""
 
 import itertools
+import re
 import json
 
 import requests
@@ -35,6 +36,25 @@ class Account:
 
     def post(self, path, body=None, **options):
         return self.call("POST", path, body, **options)
+
+
+class Pages:
+    """Reads pages and sends their forms without a browser, signed in as an account."""
+
+    def __init__(self, address, account):
+        self.address, self.session = address, requests.Session()
+        self.session.trust_env = False
+        self.submit("/sign-in", "/sign-in", email=account.email, password=PASSWORD)
+
+    def text(self, page):
+        return self.session.get(self.address + page).text
+
+    def submit(self, page, action, **fields):
+        """Sends the page's form that has this action."""
+        token = re.search(rf'action="{action}"[^>]*>\s*<input type="hidden" name="csrf" value="(\w+)"', self.text(page))[1]
+        answer = self.session.post(self.address + action, data=fields | {"csrf": token})
+        assert answer.status_code == 200, answer.text
+        return answer.text
 
 
 class Portal:

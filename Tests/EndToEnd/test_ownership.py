@@ -2,14 +2,12 @@
 """What belongs to whom: the rules that the portal derives, and the names of tenants."""
 
 import json
-import re
 
 import pytest
-import requests
 from confluent_kafka import KafkaError, KafkaException, TopicCollection
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import Node
-from portal import PASSWORD, Portal
+from portal import Pages, Portal
 from tenant_clients import Team, answered, until, values
 
 
@@ -101,18 +99,10 @@ def test_rights_follow_the_owner(portal):
 def test_a_transfer_is_made_on_the_page_shows_on_the_applications_and_outlasts_an_old_file(portal, tmp_path):
     pay, shop = Team(portal, "pay"), Team(portal, "shop")
     former, new, topic = pay.application("app"), shop.application("app"), pay.topic("gift")
-    browser = requests.Session()
-    browser.trust_env = False
-
-    def submit(page, action, **fields):
-        text = browser.get(portal.address + page).text
-        token = re.search(rf'action="{action}"[^>]*>\s*<input type="hidden" name="csrf" value="(\w+)"', text)[1]
-        assert browser.post(portal.address + action, data=fields | {"csrf": token}).status_code == 200
-
-    submit("/sign-in", "/sign-in", email=portal.administrator.email, password=PASSWORD)
-    submit(f"/topics/{topic}", f"/topics/{topic}/owner", team=shop.name)
+    pages = Pages(portal.address, portal.administrator)
+    pages.submit(f"/topics/{topic}", f"/topics/{topic}/owner", team=shop.name)
     for application, right in ((former, f"only as {shop.name} grants it"), (new, "write and read")):
-        assert f"{topic}</a></th><td>{right}" in browser.get(f"{portal.address}/applications/{application.name}").text
+        assert f"{topic}</a></th><td>{right}" in pages.text(f"/applications/{application.name}")
 
     (file := tmp_path / "pay.yaml").write_text(f"topics: [{topic}]")
     token = portal.administrator.session.headers["authorization"].removeprefix("Bearer ")

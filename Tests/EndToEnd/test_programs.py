@@ -8,11 +8,10 @@ import shlex
 import subprocess
 
 import pytest
-import requests
 from confluent_kafka import Consumer, KafkaError, KafkaException, TopicPartition
 from confluent_kafka.admin import AdminClient
 from node import BINARIES, clean_environment
-from portal import PASSWORD, Portal
+from portal import Pages, Portal
 from programs import POLICIES, create, example_file, properties, replay_streams, transact, under
 from tenant_clients import answered, until
 
@@ -179,23 +178,12 @@ def test_two_keys_work_until_one_is_ended(portal, ann):
 
 
 def test_the_pages_offer_the_program_and_the_keys(portal, ann):
-    browser = requests.Session()
-    browser.trust_env = False
-
-    def submit(page, action, **fields):
-        """Sends the page's form that has this action."""
-        text = browser.get(portal.address + page).text
-        token = re.search(rf'action="{action}"[^>]*>\s*<input type="hidden" name="csrf" value="(\w+)"', text)[1]
-        answer = browser.post(portal.address + action, data=fields | {"csrf": token})
-        assert answer.status_code == 200, answer.text
-        return answer.text
-
+    pages = Pages(portal.address, ann)
     page = "/applications/payments.mirror"
-    submit("/sign-in", "/sign-in", email=ann.email, password=PASSWORD)
-    shown = submit("/applications/new", "/applications/new", team="payments", name="mirror", program="connect")
+    shown = pages.submit("/applications/new", "/applications/new", team="payments", name="mirror", program="connect")
     assert "group.id=workers__payments.mirror" in shown
-    assert "changelog__payments." in submit(page, f"{page}/program", program="quix-streams")
-    assert "Save quix_settings.py" in browser.get(f"{portal.address}{page}/program").text
-    assert "A second key for payments.mirror" in submit(page, f"{page}/keys")
-    assert re.findall(r"Key (\d) was issued", browser.get(portal.address + page).text) == ["1", "2"]
-    assert re.findall(r"Key (\d) was issued", submit(page, f"{page}/keys/1/end")) == ["2"]
+    assert "changelog__payments." in pages.submit(page, f"{page}/program", program="quix-streams")
+    assert "Save quix_settings.py" in pages.text(f"{page}/program")
+    assert "A second key for payments.mirror" in pages.submit(page, f"{page}/keys")
+    assert re.findall(r"Key (\d) was issued", pages.text(page)) == ["1", "2"]
+    assert re.findall(r"Key (\d) was issued", pages.submit(page, f"{page}/keys/1/end")) == ["2"]
