@@ -9,7 +9,7 @@ public struct ClientIdentity: Hashable, Sendable {
         /// A certificate that a trusted authority signed.
         case certificate
         case sasl(SaslMechanism)
-        /// The portal vouches for a person who has signed in there. Only audit records have this proof.
+        /// The portal vouches for one of its signed-in accounts. Only audit records have this proof.
         case portal
     }
 

@@ -30,7 +30,7 @@ public struct AuditEvent: Hashable, Sendable {
     /// How often it happened, from `time` to `endTime`.
     public var count = 1
     public var endTime: Timestamp?
-    /// The portal that reported the action of a person, who is then the `client`.
+    /// The portal that reported this action. The `client` is then the account that acted in that portal.
     public var reporter: Principal?
     /// The id of that person's account, which outlives a change of address.
     public var accountID: String?

@@ -17,7 +17,7 @@ package struct TenantCheck: APIBody {
 package struct DeletedTenantView: APIBody {
     package var name, deletedBy: String
     package var deletedAt: Moment
-    /// The former administrators, who can bring the tenant back by creating it.
+    /// The former administrators. Each of them can bring the tenant back by creating it.
     package var admins: [String]
 
     package init(name: String, deletedBy: String, deletedAt: Moment, admins: [String]) {

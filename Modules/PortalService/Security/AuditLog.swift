@@ -11,7 +11,7 @@ internal import WireProtocol
 package struct PortalAction: Sendable {
     package enum Outcome: String, Sendable { case done, denied, failed }
 
-    /// An email address; empty for a visitor who is not known.
+    /// The email address of the caller's account; empty if the portal does not know the caller.
     package var person = ""
     /// Tells the account from earlier and later ones with its address; empty unless the person has proved to hold it.
     package var personID = ""

@@ -11,8 +11,8 @@ extension Job {
         try await RequestKey.expire(in: worker.store)
     }
 
-    /// Ends the roles that groups gave to people who have not signed in for long. A provider names groups only at a
-    /// sign-in, so somebody who has left would otherwise keep them through a token.
+    /// Ends the roles that groups gave to accounts without a recent sign-in. A provider names groups only at a
+    /// sign-in, so a former employee would otherwise keep them through a token.
     package static let groupExpiry = Job.repeating("groups", seconds: 10) { worker in
         let due = try await worker.store.read {
             try $0.all(
