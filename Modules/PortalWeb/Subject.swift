@@ -10,8 +10,8 @@ package import PortalService
 package struct Subject: Sendable {
     /// In the order of the OpenAPI document.
     package static let all: [Subject] = [
-        .home, .accounts, .tenants, .webhooks, .applications, .topics, .schemas, .requests, .usage, .ledger, .lineage,
-        .retirement, .completeness,
+        .home, .accounts, .tenants, .notices, .webhooks, .applications, .topics, .records, .groups, .schemas,
+        .requests, .usage, .ledger, .lineage, .retirement, .completeness, .platform, .agents,
     ]
 
     var routes: @Sendable (APIServer) -> [Route] = { _ in [] }
