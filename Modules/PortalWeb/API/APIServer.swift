@@ -16,12 +16,13 @@ struct APIServer: Sendable {
     let identity: Identity
     /// Far above the needs of people and pipelines; it only stops runaway clients.
     private let uses = UseLimit(perSecond: 1_000, burst: 10_000)
-    private var document = OpenAPIDocument([])
+    private var document = OpenAPIDocument([], pages: [])
 
     init(service: SelfService, identity: Identity) {
         self.service = service
         self.identity = identity
-        document = OpenAPIDocument(routes)
+        let pages = PortalPages(service: service, identity: identity)
+        document = OpenAPIDocument(routes, pages: Subject.all.flatMap { $0.pages(pages) })
     }
 
     /// All that the API does.
@@ -30,7 +31,10 @@ struct APIServer: Sendable {
     }
 
     private var documentRoutes: [Route] {
-        [Route(.get, "openapi.json", "This document", .anybody) { [document] _ in document }]
+        [
+            Route(.get, "openapi.json", "This document", .anybody) { [document] _ in document }
+                .offered(gap: "It describes the API itself.")
+        ]
     }
 
     func add(to router: Router<PortalContext>) {

@@ -15,7 +15,7 @@ struct OpenAPIDocument: Reply {
 
     private let document: JSONValue
 
-    init(_ routes: [Route]) {
+    init(_ routes: [Route], pages: [PageRoute]) {
         var paths: OrderedDictionary<String, [(String, JSONValue)]> = [:]
         for route in routes {
             paths["/\(route.path)", default: []].append((route.method.rawValue.lowercased(), route.operation))
@@ -32,6 +32,7 @@ struct OpenAPIDocument: Reply {
             ],
             "servers": [["url": "/api/v1"]],
             "security": [["token": []]],
+            "x-myelin-pages": .array(pages.map { .string("\($0.method.rawValue) \($0.path)") }),
             "paths": JSONValue(paths.map { ($0.key, JSONValue($0.value)) }),
             "components": [
                 "schemas": JSONValue(schemas.map { ($0.key, $0.value) }),
@@ -72,6 +73,7 @@ extension Route {
         var operation: [(String, JSONValue)] = [
             ("operationId", .string(name)), ("summary", .string(summary)), ("x-myelin-role", .string(access.rawValue)),
         ]
+        operation.append(("x-myelin-counterparts", counterparts.document))
         if access == .anybody { operation.append(("security", [])) }
         if !parameters.isEmpty { operation.append(("parameters", .array(parameters))) }
         if let body {

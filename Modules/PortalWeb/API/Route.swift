@@ -27,6 +27,7 @@ struct Route: Sendable {
     /// Whether the route honours `If-Match`.
     let isVersioned: Bool
     let answer: @Sendable (Call) async throws -> Response
+    var counterparts = Counterparts()
 
     /// A route for requests without a body.
     init<Answer: Reply>(
