@@ -17,6 +17,7 @@ from pathlib import Path
 from typing import Any, Self
 
 from cluster import Cluster
+from ports import free_ports
 
 BENCHMARKS = Path(__file__).resolve().parents[1]
 BUILD = BENCHMARKS / ".build"
@@ -50,12 +51,6 @@ def compile_all():
     for program, (source, flags) in PROGRAMS.items():
         command = ["gcc", "-O2", "-std=gnu17", "-Wall", "-Wextra", "-Werror", "-o", str(BUILD / program)]
         subprocess.run([*command, str(BENCHMARKS / source), *flags], check=True)
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def api_versions_answered(port):
@@ -126,7 +121,7 @@ class Server(Target):
     def __init__(self, folder, partitions=1, synchronizes=True, capacity=0, counts=None):
         self.folder, self.partitions, self.counts = Path(folder), partitions, counts
         self.synchronizes, self.capacity = synchronizes, capacity
-        self.port, self.registry_port, self.portal_port = free_port(), free_port(), free_port()
+        self.port, self.registry_port, self.portal_port = free_ports(3)
         self.bootstrap = f"127.0.0.1:{self.port}"
         self.process = None
 
@@ -227,7 +222,7 @@ class Node(Server):
 
     def command(self):
         command = [str(self.executable), "--data", str(self.folder), "--kafka-port", str(self.port),
-                   "--rpc-port", str(free_port()), "--admin-port", str(free_port()),
+                   "--rpc-port", str(free_ports(1)[0]), "--admin-port", str(free_ports(1)[0]),
                    "--registry-port", str(self.registry_port), "--portal-port", str(self.portal_port)]
         return command + [word for setting in self.settings for word in ("--set", setting)]
 

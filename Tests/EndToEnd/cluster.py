@@ -2,7 +2,6 @@
 """A cluster of real processes under a test's control: infra/local/cluster, and what a test wants to know."""
 
 import os
-import random
 import re
 import shlex
 import shutil
@@ -15,6 +14,7 @@ import urllib.request
 from pathlib import Path
 
 import cluster_wire
+import ports
 import wire
 from confluent_kafka.admin import AdminClient, NewTopic
 from node import BINARIES, ROOT, clean_environment
@@ -32,7 +32,7 @@ class Cluster:
         self, brokers=3, controllers=3, settings=None, namespaces=False, disk_size=None, racks=None, secure=False,
         binaries=BINARIES, portals=0,
     ):
-        self.binaries = binaries
+        self.binaries, self.claims = binaries, []
         self.directory = Path(tempfile.mkdtemp(prefix="myelin-cluster-"))
         self.settings = {**SETTINGS, **(settings or {})}
         self.flags = ["--brokers", str(brokers), "--controllers", str(controllers), "--portals", str(portals)]
@@ -46,14 +46,13 @@ class Cluster:
     def start(self):
         """Takes the first base port whose ports nobody has."""
         settings = [f"--set={key}={value}" for key, value in self.settings.items()]
-        bases = list(range(20_000, 31_500, 500))
-        random.shuffle(bases)
-        for base in bases:
+        for base in ports.claimed(ports.CLUSTER_BASES):
+            self.claims.append(base)
             result = self.tool("up", *self.flags, "--kafka-base-port", str(base), *settings, check=False)
             if result.returncode == 0:
                 return self
-            # Another test may take a port between the look and the start.
-            if not any(text in result.stderr for text in ("use another --kafka-base-port", "in use by another process")):
+            # A program that is no test has one of the ports.
+            if "use another --kafka-base-port" not in result.stderr:
                 break
             self.tool("down", "--remove", check=False)
             shutil.rmtree(self.directory, ignore_errors=True)
@@ -68,6 +67,7 @@ class Cluster:
                     subprocess.run(["kill", "-9", str(node["pid"])], check=False)
             result = self.tool("down", "--remove", check=False)
         shutil.rmtree(self.directory, ignore_errors=True)
+        ports.release(*self.claims)
         assert result.returncode == 0, result.stderr
 
     def tool(self, *arguments, check=True):

@@ -4,26 +4,16 @@
 import os
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import threading
 import time
 from pathlib import Path
 
+from ports import free_ports, release
+
 ROOT = Path(__file__).resolve().parents[2]
 BINARIES = Path(os.environ.get("MYELIN_BINARIES", ROOT / ".build" / "release"))
-
-
-def free_ports(count):
-    """Ports that nobody listens on now; all are held open together so that none is given twice."""
-    sockets = [socket.socket() for _ in range(count)]
-    for one in sockets:
-        one.bind(("127.0.0.1", 0))
-    ports = [one.getsockname()[1] for one in sockets]
-    for one in sockets:
-        one.close()
-    return ports
 
 
 def clean_environment(additions=None):
@@ -123,6 +113,7 @@ class Node:
             self.kill()
         if self.owns_data:
             shutil.rmtree(self.data, ignore_errors=True)
+        release(self.kafka_port, self.rpc_port, self.admin_port, self.portal_port, self.registry_port)
 
     def resident_kibibytes(self, at_peak=False):
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():

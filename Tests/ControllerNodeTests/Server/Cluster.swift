@@ -186,7 +186,7 @@ final class Cluster: Sendable {
     /// Below those that the kernel gives to whoever asks for any: nobody gets it while no controller listens there.
     private static func freePort() -> Int {
         while true {
-            let port = Int.random(in: 10_000..<20_000)
+            let port = Int.random(in: 10_000..<14_000)
             if givenPorts.withLock({ $0.insert(port).inserted }), isFree(port) { return port }
         }
     }
