@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Cryptography
 public import Primitives
-internal import Text
 
 /// A link that works once. Its address has a random code, of which only the hash is stored.
 public struct OneTimeLink: Row {
@@ -30,11 +28,9 @@ public struct OneTimeLink: Row {
 
     public init(code: String, for email: String, _ purpose: Purpose, by maker: Account? = nil, at now: Timestamp) {
         madeBy = maker?.email
-        (id, account, self.purpose) = (Self.id(of: code), Account.id(of: email), purpose)
+        (id, account, self.purpose) = (fingerprint(of: code.utf8), Account.id(of: email), purpose)
         expiresAt = now.advanced(byMilliseconds: purpose.lifeMilliseconds)
     }
-
-    fileprivate static func id(of code: String) -> String { HashFunction.sha256.hash(Array(code.utf8)).hexadecimal }
 }
 
 extension Rows {
@@ -58,7 +54,9 @@ extension Rows {
     }
 
     private func link(_ code: String, at now: Timestamp) throws -> OneTimeLink? {
-        guard let link = try find(OneTimeLink.self, OneTimeLink.id(of: code)), link.expiresAt > now else { return nil }
+        guard let link = try find(OneTimeLink.self, fingerprint(of: code.utf8)), link.expiresAt > now else {
+            return nil
+        }
         guard let email = link.madeBy else { return link }
         guard let maker = try find(Account.self, email), !maker.isDisabled else { return nil }
         switch link.purpose {

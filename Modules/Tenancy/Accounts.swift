@@ -23,7 +23,15 @@ public struct Account: Row {
     public var groupsUntil: Timestamp?
     /// Whether the account is a platform administrator only through one of its groups.
     public var isAdminByGroup: Bool?
+    /// Whether the account may read the usage and the costs of all tenants. That gives it no right to their data.
+    public var isCostViewer: Bool?
     public var id: String { email }
+
+    public var seesAllCosts: Bool { isPlatformAdmin || isCostViewer == true }
+
+    public func checkIsPlatformAdmin() throws(TenancyRefusal) {
+        guard isPlatformAdmin else { throw .forbidden(needs: "a platform administrator") }
+    }
 
     /// An address as people type it, trimmed and with its ASCII letters in lower case. Unicode's rules would turn
     /// another address into this one, such as one with the Kelvin sign into one with a `k`.
@@ -60,6 +68,15 @@ public struct AccessToken: Row {
     public var createdAt: Timestamp
     /// Nil if the token is valid until revoked.
     public var expiresAt: Timestamp?
+    /// Whether the token is refused for every call that changes something.
+    public var isReadOnly: Bool?
+    /// A use that is at most an hour older than the last one; nil if none was noted.
+    public var lastUsedAt: Timestamp?
+
+    /// Whether a use at `time` is worth a write. A busy token thus costs one write an hour.
+    public func isNews(useAt time: Timestamp) -> Bool {
+        lastUsedAt.map { $0.advanced(byMilliseconds: 3_600_000) <= time } ?? true
+    }
 }
 
 extension Draft {
@@ -107,7 +124,7 @@ extension Draft {
 
     public mutating func addToken(
         id: String, secretHash: String, for account: Account, label: String, use: AccessToken.Use,
-        expiresAt: Timestamp?
+        expiresAt: Timestamp?, isReadOnly: Bool = false
     ) throws -> AccessToken {
         if let expiresAt, expiresAt <= now {
             throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "2099-12-31")
@@ -115,9 +132,17 @@ extension Draft {
         let token = AccessToken(
             id: id, account: account.email,
             label: try text(label, "label", countMax: 100, example: "ci", isOptional: true),
-            use: use, secretHash: secretHash, createdAt: now, expiresAt: expiresAt)
+            use: use, secretHash: secretHash, createdAt: now, expiresAt: expiresAt,
+            isReadOnly: isReadOnly ? true : nil)
         put(token)
         return token
+    }
+
+    /// Does nothing if the token was revoked meanwhile, or if another portal has noted a use.
+    public mutating func noteUse(ofToken id: String, at time: Timestamp) throws {
+        guard var token = try find(AccessToken.self, id), token.isNews(useAt: time) else { return }
+        token.lastUsedAt = time
+        put(token)
     }
 
     public mutating func revokeToken(_ id: String, by account: Account) throws {

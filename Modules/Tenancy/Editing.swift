@@ -6,9 +6,7 @@ extension Draft {
         _ name: String, costCentre: String?, contact: String?, by account: Account
     ) throws -> Tenant {
         var tenant = try tenant(name, for: account, as: .admin)
-        if let costCentre {
-            tenant.costCentre = try text(costCentre, "costCentre", countMax: 100, example: "4711", isOptional: true)
-        }
+        if let costCentre { tenant.costCentre = try self.costCentre(costCentre, replacing: tenant.costCentre) }
         if let contact {
             tenant.contact = try text(contact, "contact", countMax: 200, example: "#payments", isOptional: true)
         }
@@ -16,20 +14,21 @@ extension Draft {
         return tenant
     }
 
-    /// Disables or enables an account, or changes its administrator status. A nil argument leaves that field unchanged.
+    /// Disables or enables an account, or changes its roles on the platform. A nil argument leaves that field unchanged.
     public mutating func editAccount(
-        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, by admin: Account
+        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil, by admin: Account
     ) throws -> Account {
-        guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        try admin.checkIsPlatformAdmin()
         guard var account = try find(Account.self, Account.id(of: email)) else {
             throw TenancyRefusal.notFound("account", name: email)
         }
         guard account.email != admin.email || isDisabled != true && isPlatformAdmin != false else {
-            throw TenancyRefusal.conflict("nobody shuts himself out: ask another administrator")
+            throw TenancyRefusal.conflict("you cannot shut yourself out: ask another administrator")
         }
         account.isDisabled = isDisabled ?? account.isDisabled
         account.isPlatformAdmin = isPlatformAdmin ?? account.isPlatformAdmin
         if isPlatformAdmin != nil { account.isAdminByGroup = nil }
+        if let isCostViewer { account.isCostViewer = isCostViewer ? true : nil }
         put(account)
         return account
     }

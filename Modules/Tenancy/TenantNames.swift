@@ -49,9 +49,9 @@ extension Draft {
         let applications = try all(ClientApplication.self, where: "tenant", is: name)
         let topics = try all(OwnedTopic.self, where: "tenant", is: name)
         guard applications.isEmpty, topics.isEmpty else {
-            throw TenancyRefusal.conflict(
-                "tenant '\(name)' has \(topics.count) topics and \(applications.count) applications: delete them before"
-            )
+            let owned = [(topics.count, "topic"), (applications.count, "application")].filter { $0.0 > 0 }
+                .map { count, noun in "\(count) \(noun)\(count == 1 ? "" : "s")" }.joined(separator: " and ")
+            throw TenancyRefusal.conflict("tenant '\(name)' still has \(owned): delete what it owns before")
         }
         let admins = try all(Member.self, where: "tenant", is: name).filter { $0.role == .admin && $0.byGroup == nil }
         try dismissEverybody(from: name)

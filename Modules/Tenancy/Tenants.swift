@@ -86,12 +86,13 @@ extension Draft {
     ) throws -> Tenant {
         try Self.check(name: name, "name", example: "payments")
         guard try find(Tenant.self, name) == nil else { throw TenancyRefusal.alreadyExists("tenant", name: name) }
-        let costCentre = try text(costCentre, "costCentre", countMax: 100, example: "4711", isOptional: true)
+        let deleted = try find(DeletedTenant.self, name)
+        let costCentre = try self.costCentre(costCentre, replacing: deleted?.tenant.costCentre ?? "")
         let contact = try text(contact, "contact", countMax: 200, example: "#payments", isOptional: true)
         var tenant = Tenant(
             name: name, costCentre: costCentre, contact: contact, quota: try defaultQuota(), checkedIn: checkedIn,
             createdBy: account.email, createdAt: now)
-        if let deleted = try find(DeletedTenant.self, name) {
+        if let deleted {
             guard deleted.mayBeRevived(by: account) else {
                 throw TenancyRefusal.conflict(
                     "'\(name)' is the name of a deleted tenant: its administrators can bring it back, "

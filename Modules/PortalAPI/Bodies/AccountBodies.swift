@@ -22,10 +22,16 @@ package struct NewAccount: APIBody {
 package struct AccountView: APIBody {
     package var email, name: String
     package var isPlatformAdmin, isDisabled: Bool
-    /// Whether the identity provider has confirmed the address.
+    /// Whether the identity provider or a mailed link has confirmed the address.
     package var isProved: Bool?
+    /// Whether it may read the usage and the costs of all tenants.
+    package var isCostViewer: Bool?
 
-    package init(email: String, name: String, isPlatformAdmin: Bool, isDisabled: Bool, isProved: Bool? = nil) {
+    package init(
+        email: String, name: String, isPlatformAdmin: Bool, isDisabled: Bool, isProved: Bool? = nil,
+        isCostViewer: Bool? = nil
+    ) {
+        self.isCostViewer = isCostViewer
         self.isProved = isProved
         self.email = email
         self.name = name
@@ -34,27 +40,31 @@ package struct AccountView: APIBody {
     }
 
     package static let example = AccountView(
-        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false, isProved: true)
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isDisabled: false, isProved: true,
+        isCostViewer: false)
     package static let schemaName = "Account"
 }
 
 package struct AccountEdit: APIBody {
-    package var isDisabled, isPlatformAdmin: Bool?
+    package var isDisabled, isPlatformAdmin, isCostViewer: Bool?
 
-    package init(isDisabled: Bool? = nil, isPlatformAdmin: Bool? = nil) {
+    package init(isDisabled: Bool? = nil, isPlatformAdmin: Bool? = nil, isCostViewer: Bool? = nil) {
+        self.isCostViewer = isCostViewer
         self.isDisabled = isDisabled
         self.isPlatformAdmin = isPlatformAdmin
     }
 
-    package static let example = AccountEdit(isDisabled: true, isPlatformAdmin: false)
+    package static let example = AccountEdit(isDisabled: true, isPlatformAdmin: false, isCostViewer: true)
 }
 
 package struct Me: APIBody {
     package var email, name: String
     package var isPlatformAdmin: Bool
+    package var isCostViewer: Bool?
     package var tenants: [Membership]
 
-    package init(email: String, name: String, isPlatformAdmin: Bool, tenants: [Membership]) {
+    package init(email: String, name: String, isPlatformAdmin: Bool, isCostViewer: Bool? = nil, tenants: [Membership]) {
+        self.isCostViewer = isCostViewer
         self.email = email
         self.name = name
         self.isPlatformAdmin = isPlatformAdmin
@@ -62,7 +72,7 @@ package struct Me: APIBody {
     }
 
     package static let example = Me(
-        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, tenants: [.example])
+        email: "ann@example.com", name: "Ann Lee", isPlatformAdmin: false, isCostViewer: false, tenants: [.example])
 }
 
 package struct Membership: APIBody {
@@ -135,8 +145,12 @@ package struct Login: APIBody {
     package var label: String?
     /// nil: until it is revoked.
     package var expires: Moment?
+    /// Whether the token is refused for every call that changes something.
+    package var isReadOnly: Bool?
 
-    package init(email: String, password: String, label: String? = nil, expires: Moment? = nil) {
+    package init(email: String, password: String, label: String? = nil, expires: Moment? = nil, isReadOnly: Bool? = nil)
+    {
+        self.isReadOnly = isReadOnly
         self.email = email
         self.password = password
         self.label = label
@@ -144,7 +158,8 @@ package struct Login: APIBody {
     }
 
     package static let example = Login(
-        email: "ann@example.com", password: "correct horse battery", label: "ci", expires: Moment("2099-12-31"))
+        email: "ann@example.com", password: "correct horse battery", label: "ci", expires: Moment("2099-12-31"),
+        isReadOnly: false)
     package static let rules: [String: JSONValue] = ["label": .text(100)]
 }
 
@@ -162,15 +177,24 @@ package struct TokenView: APIBody {
     package var id, label: String
     package var createdAt: Moment
     package var expires: Moment?
+    package var isReadOnly: Bool?
+    /// At most an hour before its last use.
+    package var lastUsedAt: Moment?
 
-    package init(id: String, label: String, createdAt: Moment, expires: Moment? = nil) {
+    package init(
+        id: String, label: String, createdAt: Moment, expires: Moment? = nil, isReadOnly: Bool? = nil,
+        lastUsedAt: Moment? = nil
+    ) {
+        self.isReadOnly = isReadOnly
+        self.lastUsedAt = lastUsedAt
         self.id = id
         self.label = label
         self.createdAt = createdAt
         self.expires = expires
     }
 
-    package static let example = TokenView(id: "fJ2b", label: "ci", createdAt: .example, expires: .example)
+    package static let example = TokenView(
+        id: "fJ2b", label: "ci", createdAt: .example, expires: .example, isReadOnly: false, lastUsedAt: .example)
     package static let schemaName = "Token"
 }
 

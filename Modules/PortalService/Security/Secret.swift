@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Cryptography
-internal import Text
+internal import Tenancy
 
 /// Generates and hashes passwords and tokens.
 package enum Secret {
@@ -13,5 +12,5 @@ package enum Secret {
     package static func hash(_ secret: String) -> String { hash(Array(secret.utf8)) }
 
     /// SHA-256 in hexadecimal digits.
-    package static func hash(_ bytes: [UInt8]) -> String { HashFunction.sha256.hash(bytes).hexadecimal }
+    package static func hash(_ bytes: [UInt8]) -> String { fingerprint(of: bytes) }
 }

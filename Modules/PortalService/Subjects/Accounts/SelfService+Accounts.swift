@@ -100,10 +100,11 @@ extension SelfService {
     }
 
     package func editAccount(
-        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, by admin: Account
+        _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil, by admin: Account
     ) async throws -> Account {
         try await store.change {
-            try $0.editAccount(email, isDisabled: isDisabled, isPlatformAdmin: isPlatformAdmin, by: admin)
+            try $0.editAccount(
+                email, isDisabled: isDisabled, isPlatformAdmin: isPlatformAdmin, isCostViewer: isCostViewer, by: admin)
         }
     }
 }
@@ -113,12 +114,13 @@ extension SelfService {
 extension SelfService {
     /// Makes a token and returns it: `myelin_ID_SECRET`. Only its hash is stored.
     package func makeToken(
-        for account: Account, label: String, use: AccessToken.Use, expiresAt: Timestamp?
+        for account: Account, label: String, use: AccessToken.Use, expiresAt: Timestamp?, isReadOnly: Bool = false
     ) async throws -> String {
         let (id, secret) = (Secret.random(count: 12), Secret.random(count: 32))
         _ = try await store.change {
             try $0.addToken(
-                id: id, secretHash: Secret.hash(secret), for: account, label: label, use: use, expiresAt: expiresAt)
+                id: id, secretHash: Secret.hash(secret), for: account, label: label, use: use, expiresAt: expiresAt,
+                isReadOnly: isReadOnly)
         }
         return "myelin_\(id)_\(secret)"
     }

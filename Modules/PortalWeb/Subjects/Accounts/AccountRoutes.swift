@@ -52,7 +52,8 @@ extension APIServer {
 
     private func editAccount(_ call: Call, _ edit: AccountEdit) async throws -> OK<AccountView> {
         let account = try await call.service.editAccount(
-            call.path("account"), isDisabled: edit.isDisabled, isPlatformAdmin: edit.isPlatformAdmin, by: call.account)
+            call.path("account"), isDisabled: edit.isDisabled, isPlatformAdmin: edit.isPlatformAdmin,
+            isCostViewer: edit.isCostViewer, by: call.account)
         return OK(AccountView(account))
     }
 
@@ -61,6 +62,7 @@ extension APIServer {
         return OK(
             Me(
                 email: call.account.email, name: call.account.name, isPlatformAdmin: call.account.isPlatformAdmin,
+                isCostViewer: call.account.isCostViewer == true,
                 tenants: overview.memberships.map { Membership(tenant: $0.tenant, role: $0.role) }))
     }
 
@@ -105,7 +107,8 @@ extension APIServer {
         guard let account = try await service.account(email: login.email, password: login.password, from: call.host)
         else { throw Problem(.unauthorized, "the email is unknown, or the password wrong") }
         let token = try await service.makeToken(
-            for: account, label: login.label ?? "", use: .api, expiresAt: login.expires?.timestamp)
+            for: account, label: login.label ?? "", use: .api, expiresAt: login.expires?.timestamp,
+            isReadOnly: login.isReadOnly == true)
         return Created(NewToken(token: token))
     }
 
@@ -127,7 +130,8 @@ extension AccountView {
     fileprivate init(_ account: Account) {
         self.init(
             email: account.email, name: account.name, isPlatformAdmin: account.isPlatformAdmin,
-            isDisabled: account.isDisabled, isProved: account.provedAt != nil)
+            isDisabled: account.isDisabled, isProved: account.provedAt != nil,
+            isCostViewer: account.isCostViewer == true)
     }
 }
 
@@ -141,6 +145,7 @@ extension TokenView {
     fileprivate init(_ token: AccessToken) {
         self.init(
             id: token.id, label: token.label, createdAt: Moment(token.createdAt),
-            expires: token.expiresAt.map(Moment.init))
+            expires: token.expiresAt.map(Moment.init), isReadOnly: token.isReadOnly == true,
+            lastUsedAt: token.lastUsedAt.map(Moment.init))
     }
 }
