@@ -112,7 +112,7 @@ let modules: [Target] = [
         "Tenancy", .off, ["Primitives", "Text", "Cryptography", "ClusterSecurity", "Governance", "OrderedCollections"]),
     module("Metering", .on, ["Primitives", "Governance", "DequeModule"]),
     module("Usage", .on, ["Primitives", "Text", "Metering", "OrderedCollections"]),
-    module("Ledger", .off, ["Primitives", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
+    module("Ledger", .on, ["Primitives", "Tenancy", "Metering", "Usage", "OrderedCollections"]),
     module("Consensus", .off, ["Primitives"]),
     module("Settings", .off, ["Primitives", "Text", "ClusterSecurity"]),
     module("Metadata", .on, ["Primitives", "ClusterSecurity", "Governance", "Settings", "HashTreeCollections"]),

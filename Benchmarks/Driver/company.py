@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A large made-up company on a standalone node, made in seconds: its rows go straight into the portal's topic."""
+
+import json
+import os
+import time
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
+
+from confluent_kafka import Producer
+from confluent_kafka.admin import AdminClient, NewTopic
+
+CREATION_BATCH_COUNT = 500
+# A node whose jobs take less than this share of a processor has caught up.
+QUIET_SHARE = 0.2
+QUIET_SECONDS = 5
+CATCH_UP_SECONDS_MAX = 900
+
+
+def processor_milliseconds(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) * 1_000 / os.sysconf("SC_CLK_TCK")
+
+
+def fill(node: Any, descriptions: Mapping[str, str]) -> None:
+    """Makes topics named `tenant.name` in the cluster and in the catalogue, and their tenants with an administrator each."""
+    admin, names = AdminClient({"bootstrap.servers": node.bootstrap}), list(descriptions)
+    producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20})
+    made = {"createdBy": "ann@example.com", "createdAt": 1_700_000_000_000}
+
+    def put(kind: str, key: str, row: dict[str, object]) -> None:
+        producer.produce("_portal", json.dumps(row), f"{kind}/{key}", partition=0)
+        producer.poll(0)
+
+    for first in range(0, len(names), CREATION_BATCH_COUNT):
+        batch = [NewTopic(name, 1) for name in names[first:first + CREATION_BATCH_COUNT]]
+        for creation in admin.create_topics(batch, operation_timeout=120, request_timeout=120).values():
+            creation.result()
+    for tenant in sorted({name.partition(".")[0] for name in names}):
+        member = f"admin@{tenant}.example"
+        put("tenant", tenant, {"name": tenant, "costCentre": tenant[-2:], "contact": f"#{tenant}", **made})
+        put("member", f"{tenant}/{member}", {"tenant": tenant, "account": member, "role": "admin"})
+    for name, description in descriptions.items():
+        put("topic", f"production/{name}", {
+            "environment": "production", "name": name, "tenant": name.partition(".")[0], "description": description,
+            "classification": "internal", "maskedFields": [], "partitionCount": 0, "settings": {}, "state": "ready", **made})
+    assert producer.flush(60) == 0
+
+
+def await_quiet(node: Any) -> float:
+    """Waits until the node's jobs have caught up, and returns the seconds that it took."""
+    start = time.monotonic()
+    while time.monotonic() < start + CATCH_UP_SECONDS_MAX:
+        spent = processor_milliseconds(node.process.pid)
+        time.sleep(QUIET_SECONDS)
+        if processor_milliseconds(node.process.pid) - spent < QUIET_SHARE * QUIET_SECONDS * 1_000:
+            return time.monotonic() - start - QUIET_SECONDS
+    raise AssertionError(f"the node is still busy after {CATCH_UP_SECONDS_MAX} s")
