@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
+public import AdminProtocol
+public import Primitives
 internal import Synchronization
 public import Transport
 public import WireProtocol
@@ -13,6 +14,7 @@ public import WireProtocol
 public final class AdminClient: Sendable {
     /// One RPC client per address: those that the caller named, then those of `learnBrokers`.
     private let known: Mutex<[RPCClient]>
+    private let namedCount: Int
     private let connect: @Sendable (NetworkAddress) -> RPCClient
     private var clients: [RPCClient] { known.withLock { $0 } }
     /// Selects the current client, modulo their number. It is incremented when a node fails.
@@ -30,6 +32,7 @@ public final class AdminClient: Sendable {
     ) {
         connect = { RPCClient(address: $0, hello: hello, limits: limits, loop: loop) }
         known = Mutex([connect(address)])
+        namedCount = 1
         self.deadlineMilliseconds = deadlineMilliseconds
         ownGroup = nil
     }
@@ -57,6 +60,7 @@ public final class AdminClient: Sendable {
         let group = ShardLoopGroup(count: 1, credentials: credentials)
         connect = { RPCClient(address: $0, hello: hello, loop: group.loops[0]) }
         known = Mutex(addresses.map(connect))
+        namedCount = addresses.count
         self.deadlineMilliseconds = deadlineMilliseconds
         ownGroup = group
     }
@@ -64,13 +68,45 @@ public final class AdminClient: Sendable {
     /// The RPC client currently in use, for calling methods of other catalogues.
     public var rpc: RPCClient { known.withLock { $0[turn.load(ordering: .relaxed) % $0.count] } }
 
-    /// Adds the brokers of today to those that the client turns to. A service calls it from time to time, so that it
-    /// outlives the brokers that it began with.
-    public func learnBrokers() async throws(RPCError) {
-        let addresses = try await clusterInfo().brokers.flatMap(\.endpoints).filter { $0.listenerName == "RPC" }
-            .map { NetworkAddress(host: $0.host, port: Int($0.port)) }
-        known.withLock { clients in
+    /// Turns to the brokers of today, besides the addresses that the caller named, and forgets those that have left. A
+    /// service calls it from time to time, so that it outlives the brokers that it began with.
+    ///
+    /// If the current node does not answer in time, all others are asked at once, and the first to answer takes over.
+    @discardableResult
+    public func learnBrokers(withinMilliseconds milliseconds: Int64? = nil) async throws(RPCError)
+        -> Admin.ClusterInfoResponse
+    {
+        let (answering, info) = try await firstAnswer(withinMilliseconds: milliseconds ?? deadlineMilliseconds)
+        let addresses = info.rpcAddresses.sorted { $0.key < $1.key }.map(\.value)
+        let forgotten = known.withLock { clients in
+            let forgotten = clients.dropFirst(namedCount).filter { !addresses.contains($0.address) }
+            clients.removeAll { client in forgotten.contains { $0 === client } }
             clients += addresses.filter { address in !clients.contains { $0.address == address } }.map(connect)
+            turn.store(clients.firstIndex { $0 === answering } ?? 0, ordering: .relaxed)
+            return forgotten
+        }
+        for client in forgotten { await client.close() }
+        return info
+    }
+
+    private typealias Answer = (client: RPCClient, info: Admin.ClusterInfoResponse)
+
+    private func firstAnswer(withinMilliseconds milliseconds: Int64) async throws(RPCError) -> Answer {
+        @Sendable func ask(_ client: RPCClient) async throws(RPCError) -> Answer {
+            (client, try await client.call(Admin.clusterInfo, .init(), deadlineMilliseconds: milliseconds))
+        }
+        let current = rpc
+        do throws(RPCError) {
+            return try await ask(current)
+        } catch {
+            let answer = await withTaskGroup(of: Answer?.self) { group -> Answer? in
+                for client in clients where client !== current { group.addTask { try? await ask(client) } }
+                defer { group.cancelAll() }
+                for await case let answer? in group { return answer }
+                return nil
+            }
+            guard let answer else { throw error }
+            return answer
         }
     }
 
@@ -95,6 +131,16 @@ public final class AdminClient: Sendable {
                 _ = self.turn.compareExchange(expected: turn, desired: turn + 1, ordering: .relaxed)
                 guard error.code.provesNothingDone, attemptCount < clients.count else { throw error }
             }
+        }
+    }
+}
+
+extension Admin.ClusterInfoResponse {
+    /// Where each broker answers RPC.
+    public var rpcAddresses: [NodeID: NetworkAddress] {
+        brokers.reduce(into: [:]) { addresses, broker in
+            let endpoint = broker.endpoints.first { $0.listenerName == "RPC" }
+            addresses[broker.nodeID] = endpoint.map { NetworkAddress(host: $0.host, port: Int($0.port)) }
         }
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Primitives
 package import Transport
 package import WireProtocol
 
@@ -70,6 +71,9 @@ public struct MyelinClient: Sendable {
             try await cluster.topic(topic).partitions.count
         }
     }
+
+    /// For a service that watches the cluster anyway. From then on the client relies on it to learn of brokers.
+    package func use(brokers: [NodeID: NetworkAddress]) async { await cluster.use(brokers: brokers) }
 
     /// Closes the connections. Close producers and consumers first.
     public func close() async { await cluster.close() }

@@ -46,7 +46,7 @@ public struct PortalServer: Sendable {
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
             let worker = PortalWorker(service: service, webhookHosts: settings.webhookHosts, address: address)
             let jobs =
-                [.brokers, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
+                [.health, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)
             return PortalServer(
                 listener: listener, store: store, service: service, work: Task { await worker.run(jobs) })

@@ -38,7 +38,7 @@ package struct SelfService: Sendable {
         self.allowsRegistration = allowsRegistration
         self.passwords = passwords
         self.logger = logger
-        auditLog = AuditLog(admin: environments[0].admin, logger: logger)
+        auditLog = AuditLog(in: environments[0], logger: logger)
     }
 
     package func environment(_ name: String?) throws -> ClusterEnvironment {

@@ -53,6 +53,7 @@ actor Cluster {
     private var topics: [String: TopicView] = [:]
     private var nextBootstrap = 0
     private var brokerWatch: Task<Void, Never>?
+    private var isToldBrokers = false
     private var isClosed = false
 
     init(
@@ -197,7 +198,7 @@ actor Cluster {
         for broker in response.brokers {
             brokers[NodeID(broker.nodeID)] = NetworkAddress(host: broker.host, port: Int(broker.port))
         }
-        if brokerWatch == nil, !isClosed { brokerWatch = Task { await watchBrokers() } }
+        if brokerWatch == nil, !isToldBrokers, !isClosed { brokerWatch = Task { await watchBrokers() } }
         for topic in response.topics {
             guard let name = topic.name else { continue }
             // A missing leader is a partition-level error, which is reported when the partition is used.
@@ -208,6 +209,13 @@ actor Cluster {
                     TopicView.Partition(leader: NodeID($0.leaderID), leaderEpoch: LeaderEpoch($0.leaderEpoch))
                 })
         }
+    }
+
+    /// Replaces the known brokers, and ends the client's own watch, since the caller keeps one.
+    func use(brokers: [NodeID: NetworkAddress]) {
+        self.brokers = brokers
+        isToldBrokers = true
+        brokerWatch?.cancel()
     }
 
     private func watchBrokers() async {

@@ -2,15 +2,35 @@
 
 extension ClusterEnvironment {
     /// Runs `ask`, and cancels it after `timeout`. For work that can go on without the cluster's answer.
-    func within(_ timeout: Duration, _ ask: @escaping @Sendable () async throws -> Void) async throws {
-        try await withThrowingTaskGroup { group in
-            group.addTask(operation: ask)
-            group.addTask {
-                try await Task.sleep(for: timeout)
-                throw ClusterTrouble.unable(environment: name, because: "it does not answer")
-            }
-            defer { group.cancelAll() }
-            try await group.next()
+    @discardableResult
+    func within<Value: Sendable>(
+        _ timeout: Duration, _ ask: @escaping @Sendable () async throws -> Value
+    ) async throws -> Value {
+        try await firstToEnd(ask) {
+            try await Task.sleep(for: timeout)
+            throw ClusterTrouble.unable(environment: name, because: "it does not answer")
         }
     }
+
+    /// Throws at once if no broker answered at the last look, where a call would first wait for its deadline.
+    func requireAnswers() throws {
+        guard health.answers else { throw ClusterTrouble.unable(environment: name, because: "none of its brokers answers") }
+    }
+}
+
+/// The result of `work`, unless `limit` ends first. The other one is cancelled.
+///
+/// A task group would wait for the cancelled one, and a client that is opening a connection does not stop for that.
+func firstToEnd<Value: Sendable>(
+    _ work: @escaping @Sendable () async throws -> Value, _ limit: @escaping @Sendable () async throws -> Value
+) async throws -> Value {
+    let (results, continuation) = AsyncThrowingStream.makeStream(of: Value.self)
+    let tasks = [work, limit].map { run in
+        Task {
+            do { continuation.yield(try await run()) } catch { continuation.finish(throwing: error) }
+        }
+    }
+    defer { for task in tasks { task.cancel() } }
+    for try await result in results { return result }
+    throw CancellationError()
 }

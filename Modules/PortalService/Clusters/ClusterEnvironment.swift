@@ -20,6 +20,7 @@ package struct ClusterEnvironment: Sendable {
     let client: MyelinClient
     let usage: UsageFollower
     let auditMemory = AuditMemory()
+    let monitor: HealthMonitor
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool
@@ -28,6 +29,7 @@ package struct ClusterEnvironment: Sendable {
     /// - Parameter dataDirectory: The portal's folder.
     package init(_ settings: EnvironmentSettings, dataDirectory: String) throws {
         name = settings.name
+        monitor = HealthMonitor(environment: name)
         clientTrust = settings.clientTrust
         rpcAddresses = settings.bootstrap
         rpcUsesTLS = settings.credentials.tls != nil
@@ -40,6 +42,9 @@ package struct ClusterEnvironment: Sendable {
             credentials: settings.credentials)
         usage = UsageFollower(path: "\(dataDirectory)/usage-\(name.formEncoded).sqlite", client: client, admin: admin)
     }
+
+    /// From memory, and a few seconds old at most.
+    package var health: ClusterHealth { monitor.health }
 
     package func close() async {
         await client.close()
@@ -86,6 +91,8 @@ package enum ClusterTrouble: Error, CustomStringConvertible {
     case noLoginListener(environment: String)
     /// The request failed and nothing was stored.
     case unable(environment: String, because: String)
+    /// The cluster failed during the request, and may still store its change.
+    case interrupted(environment: String, because: String)
     /// The change is stored, and a worker applies it as soon as the cluster can.
     case delayed(environment: String, because: String)
 
@@ -94,6 +101,8 @@ package enum ClusterTrouble: Error, CustomStringConvertible {
         case .noLoginListener(let environment):
             "the brokers of '\(environment)' have no listener where clients log in: add one with SASL_SSL to 'listeners'"
         case .unable(let environment, let reason): "cluster '\(environment)' cannot do it now: \(reason)"
+        case .interrupted(let environment, let reason):
+            "cluster '\(environment)' did not confirm it: \(reason). Check later whether it was stored"
         case .delayed(let environment, let reason):
             "it is noted, and follows as soon as cluster '\(environment)' can do it: \(reason)"
         }

@@ -37,11 +37,14 @@ package actor AuditLog {
     private static let batchCount = 50
 
     private let admin: AdminClient
+    private let monitor: HealthMonitor
     private let logger: Logger
     /// Oldest first. While there are any, no request waits for the cluster.
     private var waiting: [Admin.AuditedAction] = []
 
-    init(admin: AdminClient, logger: Logger) { (self.admin, self.logger) = (admin, logger) }
+    init(in environment: ClusterEnvironment, logger: Logger) {
+        (admin, monitor, self.logger) = (environment.admin, environment.monitor, logger)
+    }
 
     package func write(_ entry: PortalAction) async {
         let action = Admin.AuditedAction.with {
@@ -50,10 +53,12 @@ package actor AuditLog {
             $0.time = Timestamp.now.rawValue
         }
         var metadata = entry.metadata
-        if waiting.isEmpty {
+        if waiting.isEmpty, monitor.writeObstacle == nil {
             do {
                 // A client that hangs up cancels its request, which must not keep the entry from being written.
-                let isKept = try await Task { [admin] in try await admin.appendAudit([action]) }.value
+                let isKept = try await Task { [admin, monitor] in
+                    try await monitor.whileWritable { try await admin.appendAudit([action]) }
+                }.value
                 if !isKept {
                     logger.info("the cluster keeps no audit log, so this is recorded here", metadata: metadata)
                 }

@@ -12,14 +12,16 @@ package import Tenancy
 /// The rows of the portal: accounts, tenants, topics, requests.
 package struct TenancyStore: Sendable {
     private let table: Table
+    private let monitor: HealthMonitor
     /// The request's `Idempotency-Key` and `If-Match` conditions; nil if it has none.
     var terms: ChangeTerms?
 
-    package init(table: Table) { self.table = table }
+    package init(table: Table) { (self.table, monitor) = (table, HealthMonitor(environment: "")) }
 
     /// Begins to follow the table in the environment's cluster, which need not answer yet.
     package init(_ settings: TableSettings, in environment: ClusterEnvironment, logger: Logger) async throws {
         table = try Table(settings, client: environment.client, admin: environment.admin) { logger.warning("\($0)") }
+        monitor = environment.monitor
         await table.start()
     }
 
@@ -37,18 +39,20 @@ package struct TenancyStore: Sendable {
         _ decide: @escaping @Sendable (inout Draft<StoredRows>) throws -> Answer
     ) async throws -> Answer {
         let decide = terms?.applied(to: decide) ?? decide
-        let (answer, keys) = try await table.change { rows in
-            var draft = Draft(StoredRows(rows: rows), at: .now)
-            let answer = try decide(&draft)
-            try draft.endTenures(since: StoredRows(rows: rows))
-            return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
+        let (answer, keys) = try await monitor.whileWritable { [table] in
+            try await table.change { rows in
+                var draft = Draft(StoredRows(rows: rows), at: .now)
+                let answer = try decide(&draft)
+                try draft.endTenures(since: StoredRows(rows: rows))
+                return (try TableChange(draft.changes), (answer, Array(draft.changes.keys)))
+            }
         }
         RequestTrail.note { $0.rows += keys }
         return answer
     }
 
     /// Why the rows are stale or cannot be changed; nil if all is well.
-    package var trouble: String? { get async { await table.trouble } }
+    package var trouble: String? { get async { await table.trouble ?? monitor.writeObstacle } }
 
     /// Deletes some of the rows of a type whose `member` is a time up to `limit`.
     func expire<R: Row>(_ type: R.Type, where member: String, upTo limit: Timestamp) async throws {

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Synchronization
+
+/// What `Job.health` last found in a cluster, for requests to read without asking the cluster.
+final class HealthMonitor: Sendable {
+    /// How long a write waits for a cluster that cannot take it. A broker that restarts is often back by then.
+    private static let patience = Duration.seconds(3)
+    private static let pause = Duration.milliseconds(100)
+
+    private let found: Mutex<(health: ClusterHealth, writeObstacle: String?)>
+
+    init(environment: String) { found = Mutex((ClusterHealth(environment: environment, since: .now), nil)) }
+
+    var health: ClusterHealth {
+        get { found.withLock { $0.health } }
+        set { found.withLock { $0.health = newValue } }
+    }
+
+    /// Why the cluster cannot store the portal's rows; nil if it can.
+    var writeObstacle: String? {
+        get { found.withLock { $0.writeObstacle } }
+        set { found.withLock { $0.writeObstacle = newValue } }
+    }
+
+    /// Runs `write`, but waits only a few seconds for a cluster that is known to take no writes.
+    ///
+    /// - Throws: `ClusterTrouble.unable` if `write` was not begun, and `.interrupted` if it was given up.
+    func whileWritable<Value: Sendable>(_ write: @escaping @Sendable () async throws -> Value) async throws -> Value {
+        let (name, deadline) = (health.environment, ContinuousClock.now + Self.patience)
+        while let obstacle = writeObstacle {
+            guard ContinuousClock.now < deadline else { throw ClusterTrouble.unable(environment: name, because: obstacle) }
+            try await Task.sleep(for: Self.pause)
+        }
+        return try await firstToEnd(write) { [self] in
+            try await Task.sleep(for: Self.patience)
+            while true {
+                if let writeObstacle { throw ClusterTrouble.interrupted(environment: name, because: writeObstacle) }
+                try await Task.sleep(for: Self.pause)
+            }
+        }
+    }
+}

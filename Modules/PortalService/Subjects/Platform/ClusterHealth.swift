@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+package import Primitives
+internal import WireProtocol
+
+/// How a cluster was when the portal last looked.
+package struct ClusterHealth: Sendable {
+    package enum State: String, Sendable {
+        case healthy
+        /// It serves, but something needs attention.
+        case degraded
+        /// Most of its brokers do not answer.
+        case down
+    }
+
+    package let environment: String
+    package var state = State.healthy
+    /// What is wrong, in sentences that every account may read; empty while the cluster is healthy.
+    package var summary = ""
+    /// When this portal first saw the cluster in this state.
+    package var since: Timestamp
+    /// nil until the portal has looked once.
+    package var checkedAt: Timestamp?
+    /// Whether any broker answered. If none did, a call of the cluster only waits and fails.
+    package var answers = true
+    /// The last answer, which is old if `answers` is false.
+    var info = Admin.ClusterInfoResponse()
+    /// Only the topics that lack a replica.
+    var impairedTopics: [String: TopicHealth] = [:]
+
+    /// What a topic's partitions lack; nil if every replica is in sync, or if no broker `answers`.
+    package func impairment(of topic: String) -> TopicHealth? { impairedTopics[topic] }
+
+    /// The heading and the summary, for a banner or a notice; nil while the cluster is healthy.
+    package var warning: String? { state == .healthy ? nil : "The cluster \(environment) is \(state). \(summary)" }
+}
+
+extension ClusterHealth {
+    /// Judges a cluster that has answered.
+    mutating func note(_ info: Admin.ClusterInfoResponse, checks: [Admin.HealthCheck]) {
+        var sentences = info.silence.map { [$0.prefix(1).uppercased() + $0.dropFirst() + "."] } ?? []
+        if info.controllerID == .none { sentences.append("No controller is active, so topics cannot be changed.") }
+        let topics = impairedTopics.values
+        let harms = [
+            (topics.reduce(0) { $0 + $1.offlineCount }, "cannot be read or written"),
+            (topics.reduce(0) { $0 + $1.refusingCount }, "cannot be written with acks=all"),
+            (topics.reduce(0) { $0 + $1.underReplicatedCount }, "cannot keep all replicas in sync"),
+        ]
+        if let (count, harm) = harms.first(where: { $0.0 > 0 }) {
+            sentences.append("\(count) \(count == 1 ? "partition" : "partitions") \(harm).")
+        }
+        let failed = checks.filter { [.degraded, .unhealthy].contains($0.status) }.map(\.name)
+        if sentences.isEmpty, !failed.isEmpty {
+            sentences.append("These checks fail: \(failed.joined(separator: ", ")).")
+        }
+        (self.info, answers, summary) = (info, true, sentences.joined(separator: " "))
+        enter(info.silentBrokers.count * 2 > info.brokers.count ? .down : sentences.isEmpty ? .healthy : .degraded)
+    }
+
+    mutating func noteNoAnswer() {
+        (answers, summary, impairedTopics) = (false, "None of its brokers answers.", [:])
+        enter(.down)
+    }
+
+    private mutating func enter(_ next: State) {
+        if state != next { (state, since) = (next, .now) }
+        checkedAt = .now
+    }
+}
+
+extension Admin.ClusterInfoResponse {
+    /// The brokers that are fenced, or did not answer the one that was asked.
+    var silentBrokers: [NodeID] { brokers.filter { $0.isFenced || $0.error != nil }.map(\.nodeID) }
+
+    /// As in `2 of 3 brokers do not answer`; nil if all do.
+    var silence: String? {
+        let count = silentBrokers.count
+        return count == 0 ? nil : "\(count) of \(brokers.count) brokers \(count == 1 ? "does" : "do") not answer"
+    }
+}

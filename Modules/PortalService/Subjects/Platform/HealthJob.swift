@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import MyelinClient
+internal import Primitives
+internal import WireProtocol
+
+extension Job {
+    /// Keeps each cluster's health in memory, and tells the portal's clients which brokers there are, so that they can
+    /// do without those of the settings.
+    package static let health = Job.inEachEnvironment { _, environment in
+        var watch = HealthWatch(environment)
+        while !Task.isCancelled {
+            let start = ContinuousClock.now
+            await watch.look()
+            // A large cluster is asked less often. Requests wait for an unwell one to recover, so it is asked more often.
+            let rest = min(max(start.duration(to: .now) * 10, .milliseconds(500)), .seconds(2))
+            try? await Task.sleep(for: environment.health.state == .healthy ? .seconds(2) : rest)
+        }
+    }
+}
+
+private struct HealthWatch {
+    /// A broker waits 2 s for its peers and 2 s for the controllers before it answers without them.
+    private static let answerMilliseconds: Int64 = 5_000
+    /// The checks make every broker list its partitions, so a healthy cluster runs them only this often.
+    private static let checkInterval = Duration.seconds(30)
+
+    private let environment: ClusterEnvironment
+    private var nextCheck = ContinuousClock.now
+
+    init(_ environment: ClusterEnvironment) { self.environment = environment }
+
+    mutating func look() async {
+        let (admin, monitor) = (environment.admin, environment.monitor)
+        var health = monitor.health
+        guard let info = try? await admin.learnBrokers(withinMilliseconds: Self.answerMilliseconds) else {
+            health.noteNoAnswer()
+            (monitor.health, monitor.writeObstacle) = (health, "none of its brokers answers")
+            return
+        }
+        await environment.client.use(brokers: info.rpcAddresses)
+        // If one of the further calls fails, the next look finds out why. Until then the broad facts have to do.
+        monitor.writeObstacle = try? await writeObstacle(info)
+        if info.silence != nil {
+            health.note(info, checks: [])
+            monitor.health = health
+        }
+        let isWhole = info.silence == nil && info.underReplicatedPartitionCount + info.offlinePartitionCount == 0
+        health.impairedTopics = isWhole ? [:] : (try? await impairedTopics(info)) ?? health.impairedTopics
+        var checks: [Admin.HealthCheck] = []
+        if info.silence == nil, health.impairedTopics.isEmpty, health.state != .healthy || nextCheck <= .now {
+            checks = (try? await admin.health().checks) ?? []
+            nextCheck = .now + Self.checkInterval
+        }
+        health.note(info, checks: checks)
+        monitor.health = health
+    }
+
+    /// Why the portal's own topic takes no writes; nil if enough of its replicas answer.
+    private func writeObstacle(_ info: Admin.ClusterInfoResponse) async throws -> String? {
+        guard let silence = info.silence else { return nil }
+        let topic = try await environment.admin.describeTopic(InternalTopic.portal.name)
+        let needed = topic.configs.first { $0.name == "min.insync.replicas" }?.value.flatMap { Int($0) } ?? 1
+        let replicas = topic.partitions.flatMap(\.replicas)
+        let answering = Set(replicas).subtracting(info.silentBrokers)
+        return answering.count < min(needed, replicas.count) ? "\(silence), so the portal cannot store changes" : nil
+    }
+
+    private func impairedTopics(_ info: Admin.ClusterInfoResponse) async throws -> [String: TopicHealth] {
+        async let refusing = environment.admin.partitions(filter: .underMinInSync, includingInternal: true)
+        let partitions = try await environment.admin.partitions(includingInternal: true)
+        return TopicHealth.impaired(partitions, refusing: try await refusing, silent: info.silentBrokers)
+    }
+}
