@@ -14,7 +14,9 @@ extension ClusterEnvironment {
 
     /// Throws at once if no broker answered at the last look, where a call would first wait for its deadline.
     func requireAnswers() throws {
-        guard health.answers else { throw ClusterTrouble.unable(environment: name, because: "none of its brokers answers") }
+        guard health.answers else {
+            throw ClusterTrouble.unable(environment: name, because: "none of its brokers answers")
+        }
     }
 }
 

@@ -30,7 +30,9 @@ final class HealthMonitor: Sendable {
     func whileWritable<Value: Sendable>(_ write: @escaping @Sendable () async throws -> Value) async throws -> Value {
         let (name, deadline) = (health.environment, ContinuousClock.now + Self.patience)
         while let obstacle = writeObstacle {
-            guard ContinuousClock.now < deadline else { throw ClusterTrouble.unable(environment: name, because: obstacle) }
+            guard ContinuousClock.now < deadline else {
+                throw ClusterTrouble.unable(environment: name, because: obstacle)
+            }
             try await Task.sleep(for: Self.pause)
         }
         return try await firstToEnd(write) { [self] in
