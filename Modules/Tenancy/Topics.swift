@@ -9,6 +9,11 @@ public struct OwnedTopic: ProvisionedRow {
     /// How sensitive the topic's data is.
     public enum Classification: String, Codable, CaseIterable, Sendable {
         case open, `internal`, confidential, personal
+
+        /// The words by which pages show it and the search finds it.
+        public var tag: String { self == .personal ? "personal data" : rawValue }
+        /// Whether only the owner and tenants with access see the topic's schemas.
+        public var isRestricted: Bool { self == .confidential || self == .personal }
     }
 
     public var environment: String

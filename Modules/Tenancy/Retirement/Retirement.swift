@@ -78,6 +78,9 @@ public struct Retirement: ProvisionedRow {
     public var createdBy: String
     public var createdAt: Timestamp
 
+    /// Whether the topic is on its way to deletion.
+    public var isUnderWay: Bool { Step.watched.contains(step) }
+
     /// The topic that holds the archive.
     public var archive: String { "_archive.\(id)" }
 

@@ -15,11 +15,19 @@ package struct TopicView: Sendable {
     package var showsRecords = false
     /// The access granted to applications of other tenants. Empty unless the account is a member of the owner.
     package var access: [TopicAccess] = []
+    /// The access granted to applications of the account's tenants.
+    package var ownAccess: [TopicAccess] = []
+    /// The latest retirement. Accounts outside the owning tenant see only one that is under way.
+    package var retirement: Retirement?
     /// nil while the cluster does not answer, or has no such topic.
     package var live: LiveTopic?
 
     /// Whether the account may change the topic and its schemas.
     package var mayEdit: Bool { role ?? .viewer >= .developer }
+    package var isRetiring: Bool { retirement?.isUnderWay ?? false }
+    package var showsSchemas: Bool {
+        !topic.classification.isRestricted || role != nil || ownAccess.contains { $0.state == .ready }
+    }
 }
 
 extension SelfService {
@@ -183,12 +191,13 @@ extension StoredRows {
         var view = TopicView(topic: topic, owner: try find(Tenant.self, topic.tenant))
         view.role = try role(of: account, in: topic.tenant)
         let access = try access(to: topic)
-        view.showsRecords =
-            try view.role != nil
-            || access.contains {
-                try $0.operation == .read && $0.state == .ready && isMember(account, of: $0.application)
-            }
+        let tenants = Set(try all(Member.self, where: "account", is: account.email).map(\.tenant))
+        view.ownAccess = access.filter { tenants.contains(String($0.application.prefix { $0 != "." })) }
+        view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }
+        view.retirement = try retirements(of: name, in: environment).last {
+            try $0.isUnderWay || role(of: account, in: $0) != nil
+        }
         return view
     }
 

@@ -8,7 +8,7 @@ extension Subject {
     static let topics = Subject(
         routes: \.topicRoutes,
         pages: \.topicPages,
-        contents: [TopicsView.self, TopicPage.self, ArrivalView.self],
+        contents: [TopicsView.self, TopicFrame.self, TopicPage.self, ArrivalView.self],
         jobs: [.reconciliation],
         provisionedRows: [OwnedTopic.self],
         indexedMembers: ["state", "takenFrom", "tenant"],

@@ -132,21 +132,6 @@ extension PortalPages {
         ]
     }
 
-    /// Example programs for the first of the account's applications that may use the topic; empty if none may.
-    private func snippets(for view: TopicView, _ visit: Visit) async throws -> [Snippets] {
-        let environment = try service.environment(view.topic.environment)
-        guard let (user, operations) = try await service.firstUser(of: view.topic, for: visit.account),
-            let config = try? await environment.clientConfig(of: user)
-        else { return [] }
-        let client = ClientSettings(
-            config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
-        return operations.enumerated().map { index, operation in
-            var snippets = Snippets(to: operation == .read ? .read : .write, view.topic.name, as: client)
-            snippets.isOpen = index == 0
-            return snippets
-        }
-    }
-
     /// Whether a topic has a record that the account may see.
     func arrival(at topic: String, _ visit: Visit) async throws -> ArrivalView {
         let records = try await service.records(of: topic, in: visit.environment, for: visit.account, atMost: 1)

@@ -79,7 +79,7 @@ extension PortalPages {
     func href(_ topic: OwnedTopic) -> PagePath { href(.topic(topic.name), in: topic.environment) }
 
     func tags(_ topic: OwnedTopic) -> [String] {
-        tags(in: topic.environment) + (topic.classification.tag.map { [$0] } ?? [])
+        tags(in: topic.environment) + (topic.classification == .internal ? [] : [topic.classification.tag])
     }
 
     /// A tag with the environment's name, if the portal has more than one.
@@ -87,16 +87,6 @@ extension PortalPages {
 }
 
 extension OwnedTopic.Classification {
-    /// nil for the default classification, which gets no tag.
-    fileprivate var tag: String? {
-        switch self {
-        case .open: "open"
-        case .internal: nil
-        case .confidential: "confidential"
-        case .personal: "personal data"
-        }
-    }
-
     var meaning: String {
         switch self {
         case .open: "Open: it may leave the company"

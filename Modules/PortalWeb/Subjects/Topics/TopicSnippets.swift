@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    /// Example programs for the first of the account's applications that may use the topic; empty if none may.
+    func snippets(for view: TopicView, _ visit: Visit) async throws -> [Snippets] {
+        let environment = try service.environment(view.topic.environment)
+        guard let (user, operations) = try await service.firstUser(of: view.topic, for: visit.account),
+            let config = try? await environment.clientConfig(of: user)
+        else { return [] }
+        let client = ClientSettings(
+            config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
+        return operations.enumerated().map { index, operation in
+            var snippets = Snippets(to: operation == .read ? .read : .write, view.topic.name, as: client)
+            snippets.isOpen = index == 0
+            return snippets
+        }
+    }
+}
