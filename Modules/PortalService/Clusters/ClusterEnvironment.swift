@@ -21,6 +21,7 @@ package struct ClusterEnvironment: Sendable {
     let usage: UsageFollower
     let auditMemory = AuditMemory()
     let monitor: HealthMonitor
+    let groupMemory = GroupMemory()
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String
     package let rpcUsesTLS: Bool

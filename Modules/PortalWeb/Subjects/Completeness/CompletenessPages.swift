@@ -90,7 +90,7 @@ extension TopicAudit {
         return "The last 24 hours are \(verdict.figure.lowercased()): \(verdict.meaning).\(latest)"
     }
 
-    private var verdict: Fact {
+    var verdict: Fact {
         let (figure, meaning) =
             switch completeness.verdict {
             case .complete where completeness.total.readings.isEmpty: ("Complete", "every event is stored")

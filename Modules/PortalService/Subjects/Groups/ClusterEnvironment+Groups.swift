@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Primitives
+internal import Tenancy
+internal import WireProtocol
+
+extension ClusterEnvironment {
+    /// The most groups in one call to the cluster.
+    private static let groupBatchCount = 100
+    /// How long a page waits for a new reading before it shows the last one.
+    private static let groupPatience = Duration.seconds(2)
+
+    /// Reads all groups into `groupMemory`.
+    func readGroups() async throws {
+        do {
+            // The workers of Kafka Connect form a group too, but it reads no topic.
+            let listed = try await admin.groups().filter { $0.protocolType != "connect" }.map(\.groupID)
+            // The list lacks the groups of a broker that is down. Asking by name tells those from deleted ones.
+            let names = Set(listed + (await groupMemory.names)).sorted()
+            for start in stride(from: 0, to: names.count, by: Self.groupBatchCount) {
+                try await read(groups: Array(names[start...].prefix(Self.groupBatchCount)))
+            }
+            await groupMemory.noteRound(isAnswered: true)
+        } catch {
+            await groupMemory.noteRound(isAnswered: false)
+            throw error
+        }
+    }
+
+    /// Reads all groups again if the cluster answers and they fit into one call. More are left to the job.
+    func readGroupsIfFew() async {
+        guard await groupMemory.isAnswering, await groupMemory.count <= Self.groupBatchCount else { return }
+        try? await within(Self.groupPatience) { try await readGroups() }
+    }
+
+    /// The group as it is now, or else as it was seen last; nil if there is no such group.
+    func group(_ name: String) async throws -> GroupStatus? {
+        let known = await groupMemory.group(name)
+        if let known, known.isStale, await !groupMemory.isAnswering { return known }
+        do {
+            try await within(Self.groupPatience) { if let error = try await read(groups: [name]) { throw error } }
+        } catch {
+            guard known != nil else { throw ClusterTrouble.unable(environment: self.name, because: "\(error)") }
+            await groupMemory.noteSilence(of: [name])
+        }
+        return await groupMemory.group(name)
+    }
+
+    /// - Returns: Why a group could not be read; nil if each was read or does not exist.
+    @discardableResult
+    private func read(groups names: [String]) async throws -> RPCError? {
+        let now = Timestamp.now
+        let descriptions = try await admin.describeGroups(names)
+        var (readings, gone, silent): ([GroupStatus], [String], [String]) = ([], [], [])
+        var trouble: RPCError?
+        for (description, lag) in zip(descriptions, try await admin.groupLag(names)) {
+            switch description.error ?? lag.error {
+            case nil: readings.append(GroupStatus(description, lag, in: name, at: now))
+            case let error? where error.code == .notFound: gone.append(description.groupID)
+            case let error?:
+                silent.append(description.groupID)
+                trouble = error
+            }
+        }
+        await groupMemory.note(readings)
+        await groupMemory.forget(gone)
+        await groupMemory.noteSilence(of: silent)
+        return trouble
+    }
+}
+
+extension GroupStatus {
+    fileprivate init(_ group: Admin.GroupDescription, _ lag: Admin.GroupLag, in environment: String, at now: Timestamp)
+    {
+        let members = group.members.map { member in
+            let assignment = member.assignment.map { ($0.topic, $0.partitions.map(\.rawValue)) }
+            return Member(
+                id: member.memberID, clientID: member.clientID, host: member.clientHost,
+                assignment: Dictionary(assignment, uniquingKeysWith: +))
+        }
+        let topics = Dictionary(grouping: lag.partitions, by: \.topic).map { TopicLag($0, $1.map(PartitionLag.init)) }
+        self.init(
+            group.groupID, in: environment, state: group.state, members: members,
+            topics: topics.sorted { $0.name < $1.name }, at: now)
+    }
+}
+
+extension PartitionLag {
+    fileprivate init(_ lag: Admin.PartitionLag) {
+        self.init(
+            lag.partition.rawValue, committed: lag.committedOffset?.rawValue,
+            end: lag.error == nil ? lag.highWatermark.rawValue : nil, lag: lag.recordLag,
+            lagMilliseconds: lag.timeLagMilliseconds)
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Tenancy
+
+/// The consumer groups of one cluster as this portal saw them last, so that pages need not ask the cluster.
+///
+/// It holds the latest reading of each group, and a history of fixed size for each topic that the group reads.
+actor GroupMemory {
+    private var groups: [String: GroupStatus] = [:]
+    /// The names of the groups by topic, and by the tenant that their name points to.
+    private var readers: [String: Set<String>] = [:]
+    private var claimed: [String: Set<String>] = [:]
+    /// Whether the cluster answered the last time that it was asked for all groups.
+    private(set) var isAnswering = false
+
+    var names: [String] { Array(groups.keys) }
+    var count: Int { groups.count }
+    var all: [GroupStatus] { Array(groups.values) }
+
+    func group(_ name: String) -> GroupStatus? { groups[name] }
+    func groups(reading topic: String) -> [GroupStatus] { readers[topic, default: []].compactMap { groups[$0] } }
+
+    func groups(claimedBy tenants: Set<String>) -> [GroupStatus] {
+        tenants.flatMap { claimed[$0, default: []] }.compactMap { groups[$0] }
+    }
+
+    func note(_ readings: [GroupStatus]) {
+        for var reading in readings {
+            let earlier = groups[reading.name]
+            // The answers to a page and to the job can overtake each other.
+            if let earlier, earlier.seenAt > reading.seenAt { continue }
+            if let earlier { reading.follow(earlier) }
+            if earlier?.topics.map(\.name) != reading.topics.map(\.name) {
+                forget([reading.name])
+                for topic in reading.topics { readers[topic.name, default: []].insert(reading.name) }
+                claimed[NameClaim.tenant(ofGroup: reading.name) ?? "", default: []].insert(reading.name)
+            }
+            groups[reading.name] = reading
+        }
+    }
+
+    func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }
+
+    func noteRound(isAnswered: Bool) {
+        isAnswering = isAnswered
+        if !isAnswered { noteSilence(of: names) }
+    }
+
+    func forget(_ names: [String]) {
+        func remove(_ name: String, from set: inout Set<String>?) {
+            set?.remove(name)
+            if set?.isEmpty == true { set = nil }
+        }
+        for name in names {
+            guard let group = groups.removeValue(forKey: name) else { continue }
+            for topic in group.topics { remove(name, from: &readers[topic.name]) }
+            remove(name, from: &claimed[NameClaim.tenant(ofGroup: name) ?? ""])
+        }
+    }
+}

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+internal import Usage
+internal import UsageStore
+
+/// A consumer group as one account may see it.
+package struct SeenGroup: Sendable {
+    /// For an account without a role, only the topics that its tenants own.
+    package var status: GroupStatus
+    /// The tenant whose group it is; nil if it is nobody's.
+    package var tenant: String?
+    /// The account's role in that tenant; nil if the account only owns a topic that the group reads.
+    package var role: TenantRole?
+
+    /// Whether the account may move the group's offsets.
+    package var mayEdit: Bool { role ?? .viewer >= .developer }
+}
+
+// The lists come from memory, are sorted by name, and have only what the account may see.
+extension SelfService {
+    /// The groups of the account's tenants; all groups for a platform administrator.
+    package func groups(in environment: String? = nil, for account: Account) async throws -> [SeenGroup] {
+        let memory = try self.environment(environment).groupMemory
+        if account.isPlatformAdmin { return try await seen(memory.all, by: account) }
+        let tenants = try await store.read { try $0.tenantNames(of: account) }
+        return try await seen(memory.groups(claimedBy: tenants), by: account).filter { $0.role != nil }
+    }
+
+    package func groups(
+        ofTenants tenants: Set<String>, in environment: String? = nil, for account: Account
+    ) async throws -> [SeenGroup] {
+        try await seen(self.environment(environment).groupMemory.groups(claimedBy: tenants), by: account)
+    }
+
+    /// The groups that read a topic, each with its lag and cause in that topic alone.
+    package func groups(
+        ofTopic topic: String, in environment: String? = nil, for account: Account
+    ) async throws -> [SeenGroup] {
+        let groups = try await self.environment(environment).groupMemory.groups(reading: topic)
+        return try await seen(groups.map { $0.limited(to: [topic]) }, by: account)
+    }
+
+    /// The groups for which the brokers have seen an application commit.
+    ///
+    /// - Parameter user: `tenant.name`.
+    package func groups(
+        ofApplication user: String, in environment: String? = nil, for account: Account
+    ) async throws -> [SeenGroup] {
+        let environment = try self.environment(environment)
+        let names = try await environment.usage.read { Set(try $0.contacts(of: .principal(user)).map(\.group)) }
+        let groups = await environment.groupMemory.groups(claimedBy: [user.tenantPrefix])
+        return try await seen(groups.filter { names.contains($0.name) }, by: account)
+    }
+
+    /// Brings the lists up to the present where that is cheap. Otherwise they are as old as the job's last round.
+    package func refreshGroups(in environment: String?) async throws {
+        try await self.environment(environment).readGroupsIfFew()
+    }
+
+    /// Asks the cluster, and falls back on the last reading.
+    ///
+    /// - Throws: `.notFound` also if the account may not see the group, so that it cannot discover others' groups.
+    package func group(_ name: String, in environment: String? = nil, for account: Account) async throws -> SeenGroup {
+        let status = name.isEmpty ? nil : try await self.environment(environment).group(name)
+        guard let status, let group = try await seen([status], by: account).first else {
+            throw TenancyRefusal.notFound("consumer group", name: name)
+        }
+        return group
+    }
+
+    private func seen(_ groups: [GroupStatus], by account: Account) async throws -> [SeenGroup] {
+        try await store.read { rows in
+            var (roles, owned): ([String: TenantRole?], [String: Bool]) = ([:], [:])
+            func isOwned(_ topic: String, in environment: String) throws -> Bool {
+                if let known = owned[topic] { return known }
+                let tenant = try rows.find(OwnedTopic.self, OwnedTopic.id(environment, topic))?.tenant ?? ""
+                owned[topic] = try rows.role(of: account, in: tenant) != nil
+                return owned[topic] == true
+            }
+            return try groups.sorted { $0.name < $1.name }.compactMap { group in
+                let tenant = try rows.tenant(ofGroup: group.name, in: group.environment)
+                let role = try roles[tenant ?? ""] ?? rows.role(of: account, in: tenant ?? "")
+                roles[tenant ?? ""] = .some(role)
+                if role != nil { return SeenGroup(status: group, tenant: tenant, role: role) }
+                let topics = try group.topics.map(\.name).filter { try isOwned($0, in: group.environment) }
+                return topics.isEmpty ? nil : SeenGroup(status: group.limited(to: Set(topics)), tenant: tenant)
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+
+/// A consumer group as the portal saw it last, with what it remembers from earlier readings.
+///
+/// - SeeAlso: docs/portal/groups.md
+package struct GroupStatus: Sendable {
+    package struct Member: Sendable {
+        package var id, clientID, host: String
+        /// The partitions that it reads, by topic.
+        package var assignment: [String: [Int32]]
+
+        package init(id: String, clientID: String, host: String, assignment: [String: [Int32]]) {
+            (self.id, self.clientID, self.host, self.assignment) = (id, clientID, host, assignment)
+        }
+    }
+
+    /// A partition with unread records and no commit for this long makes its group stalled.
+    static let stallMilliseconds: Int64 = 300_000
+    /// A group counts as moving for this long after a commit. It is well below `stallMilliseconds`, so that two portals
+    /// never find a group stalled and moving at the same time.
+    static let movingMilliseconds: Int64 = 120_000
+
+    package var environment, name: String
+    /// Kafka's name for it: `Stable`, `Empty` …
+    package var state: String
+    package var members: [Member]
+    /// Sorted by name.
+    package var topics: [TopicLag]
+    package var seenAt: Timestamp
+    /// Whether the cluster has failed to answer since `seenAt`.
+    package var isStale = false
+    /// When the group last advanced without having members, as consumers do that assign partitions to themselves.
+    private(set) var advancedAloneAt: Timestamp?
+
+    /// A first reading.
+    package init(
+        _ name: String, in environment: String, state: String, members: [Member], topics: [TopicLag], at now: Timestamp
+    ) {
+        (self.environment, self.name, self.state, self.members) = (environment, name, state, members)
+        (self.topics, seenAt) = (topics, now)
+        for index in topics.indices { self.topics[index].begin(at: now, isRead: !members.isEmpty) }
+    }
+
+    /// Takes over the history of the reading before.
+    package mutating func follow(_ earlier: GroupStatus) {
+        var hasAdvanced = false
+        let known = Dictionary(earlier.topics.map { ($0.name, $0) }) { $1 }
+        for index in topics.indices {
+            guard let topic = known[topics[index].name] else { continue }
+            if topics[index].follow(topic, from: earlier.seenAt, to: seenAt) { hasAdvanced = true }
+        }
+        guard members.isEmpty, earlier.members.isEmpty else { return }
+        advancedAloneAt = hasAdvanced ? seenAt : earlier.advancedAloneAt
+    }
+
+    /// The group as the owners of some topics may see it: without its other topics, and without its members' addresses.
+    package func limited(to names: Set<String>) -> GroupStatus {
+        var status = self
+        status.topics = topics.filter { names.contains($0.name) }
+        status.members = members.map { member in
+            Member(id: "", clientID: "", host: "", assignment: member.assignment.filter { names.contains($0.key) })
+        }
+        return status
+    }
+
+    package var partitions: [PartitionLag] { topics.flatMap(\.partitions) }
+    /// The unread records of the partitions whose lag is known.
+    package var lag: Int64 { topics.reduce(0) { $0 + $1.lag } }
+    /// The age of the oldest unread record; 0 if there is none.
+    package var lagMilliseconds: Int64 { topics.map(\.lagMilliseconds).max() ?? 0 }
+
+    /// Whether records wait in a partition in which the group has committed nothing for five minutes.
+    package var isStalled: Bool { partitions.contains { $0.waitMilliseconds(at: seenAt) >= Self.stallMilliseconds } }
+
+    /// Whether the portal has seen the group commit lately wherever records wait. A group can be neither stalled nor
+    /// moving, for example while a portal has only just started.
+    package var isMoving: Bool {
+        partitions.allSatisfy { partition in
+            guard partition.end != nil else { return false }
+            return partition.hasMoved && partition.waitMilliseconds(at: seenAt) < Self.movingMilliseconds
+        }
+    }
+}
+
+extension Rows {
+    /// The tenant whose applications may use a group because of its name; nil if there is none.
+    package func tenant(ofGroup name: String, in environment: String) throws -> String? {
+        guard let claimant = NameClaim.tenant(ofGroup: name) else { return nil }
+        return try find(Tenant.self, claimant)?.holdsName(in: environment) == true ? claimant : nil
+    }
+}

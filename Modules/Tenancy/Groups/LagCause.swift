@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+/// The likely reason why a group is behind, or that it is not.
+package enum LagCause: Hashable, Sendable {
+    case upToDate
+    /// The group has committed nothing, or the leaders of its partitions do not answer.
+    case unknown
+    case stopped
+    case rebalancing
+    /// Members are running, but commit nothing in this partition.
+    case stuck(topic: String, partition: Int32)
+    /// One partition gets most records, and has most of the lag.
+    case hotPartition(topic: String, partition: Int32)
+    /// In records a second.
+    case slowerThanWriters(read: Double, written: Double)
+    case catchingUp(seconds: Int64)
+    /// The portal has not watched long enough to know the rates.
+    case behind
+
+    /// Consumers commit every few seconds, so a group whose oldest unread record is younger than this is keeping up.
+    private static let toleranceMilliseconds: Int64 = 60_000
+
+    package init(of group: GroupStatus) {
+        let isCommittingAlone = group.advancedAloneAt.map {
+            group.seenAt.rawValue - $0.rawValue < GroupStatus.movingMilliseconds
+        }
+        if ["PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"].contains(group.state) {
+            self = .rebalancing
+        } else if group.lag == 0 {
+            let partitions = group.partitions
+            self =
+                partitions.contains { $0.lag != nil } && partitions.allSatisfy { $0.end != nil } ? .upToDate : .unknown
+        } else if group.members.isEmpty, isCommittingAlone != true {
+            self = .stopped
+        } else {
+            self = Self.ofRunning(group)
+        }
+    }
+
+    private static func ofRunning(_ group: GroupStatus) -> LagCause {
+        for topic in group.topics {
+            let stuck = topic.partitions.first {
+                $0.waitMilliseconds(at: group.seenAt) >= GroupStatus.movingMilliseconds
+            }
+            if let stuck { return .stuck(topic: topic.name, partition: stuck.index) }
+        }
+        guard group.lagMilliseconds >= toleranceMilliseconds else { return .upToDate }
+        guard let (read, written) = group.rates else { return .behind }
+        if read > written { return .catchingUp(seconds: Int64(min(Double(group.lag) / (read - written), 1e9))) }
+        return hotPartition(of: group) ?? (written > 0 ? .slowerThanWriters(read: read, written: written) : .behind)
+    }
+
+    /// The partition with four fifths of the lag, if it gets over twice the records of the topic's others on average.
+    private static func hotPartition(of group: GroupStatus) -> LagCause? {
+        let threshold = group.lag - group.lag / 5
+        for topic in group.topics where topic.partitions.count > 1 {
+            guard let worst = topic.partitions.first(where: { $0.lag ?? 0 >= threshold }) else { continue }
+            let others = topic.partitions.filter { $0.index != worst.index }.map { $0.rates?.written ?? 0 }
+            let usual = others.reduce(0, +) / Double(others.count)
+            if worst.rates?.written ?? 0 > 2 * usual { return .hotPartition(topic: topic.name, partition: worst.index) }
+        }
+        return nil
+    }
+
+    /// Whether the lag will stay or grow unless somebody acts.
+    package var needsAttention: Bool {
+        switch self {
+        case .stopped, .stuck, .hotPartition, .slowerThanWriters: true
+        case .upToDate, .unknown, .rebalancing, .catchingUp, .behind: false
+        }
+    }
+
+    /// A few words, for a table.
+    package var label: String {
+        switch self {
+        case .upToDate: "up to date"
+        case .unknown: "unknown"
+        case .stopped: "stopped"
+        case .rebalancing: "rebalancing"
+        case .stuck: "stuck"
+        case .hotPartition: "hot partition"
+        case .slowerThanWriters: "too slow"
+        case .catchingUp: "catching up"
+        case .behind: "behind"
+        }
+    }
+
+    /// The cause, and what helps.
+    package var sentence: String {
+        switch self {
+        case .upToDate: "It keeps up with the writers."
+        case .unknown: "Its lag is not known: it has committed nothing, or a partition has no leader."
+        case .stopped: "It has stopped: records are waiting, and no consumer is running."
+        case .rebalancing:
+            "It is rebalancing: a consumer has joined or left. If this lasts, look for one that restarts, or that "
+                + "takes longer than max.poll.interval.ms for a batch."
+        case .stuck(let topic, let partition):
+            "It is stuck: its consumers run, but commit nothing in partition \(partition) of \(topic). One may be "
+                + "failing on the next record."
+        case .hotPartition(let topic, let partition):
+            "One partition is hot: partition \(partition) of \(topic) gets far more records than the others, and has "
+                + "most of the lag. More consumers will not help; keys that spread better will."
+        case .slowerThanWriters(let read, let written):
+            "It is slower than the writers: it reads \(Int((100 * read / written).rounded(.down))) of every 100 records "
+                + "that arrive. Add consumers, up to one for each partition, or make them faster."
+        case .catchingUp: "It is catching up: it reads faster than records arrive."
+        case .behind: "It is behind. In half a minute the portal can tell whether it catches up."
+        }
+    }
+}
+
+extension GroupStatus {
+    package var cause: LagCause { LagCause(of: self) }
+
+    /// Records a second over the last minutes; nil until the portal has watched long enough.
+    package var rates: (read: Double, written: Double)? {
+        let rates = partitions.compactMap(\.rates)
+        return rates.isEmpty ? nil : (rates.reduce(0) { $0 + $1.read }, rates.reduce(0) { $0 + $1.written })
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+
+/// The highest lag in each of the latest steps of time. It takes four bytes a step.
+package struct LagHistory: Sendable {
+    package let stepMilliseconds: Int64
+    private let stepCount: Int
+    /// Oldest first; negative for a step without a reading.
+    private var lags: [Float] = []
+    /// The number of the last step, counted from 1970.
+    private var lastStep: Int64 = 0
+
+    init(stepMilliseconds: Int64, stepCount: Int) {
+        (self.stepMilliseconds, self.stepCount) = (stepMilliseconds, stepCount)
+    }
+
+    mutating func record(_ lag: Int64, at now: Timestamp) {
+        let step = now.rawValue / stepMilliseconds
+        let newCount = lags.isEmpty ? 1 : Int(min(max(0, step - lastStep), Int64(stepCount)))
+        lags.removeFirst(max(0, lags.count + newCount - stepCount))
+        lags += repeatElement(-1, count: newCount)
+        lags[lags.count - 1] = max(lags[lags.count - 1], Float(lag))
+        lastStep = max(lastStep, step)
+    }
+
+    /// The sums of histories with equal steps, oldest first. Steps without any reading are left out.
+    package static func sum(_ histories: [LagHistory]) -> [(time: Timestamp, lag: Int64)] {
+        var sums: [Int64: Int64] = [:]
+        for history in histories {
+            for (age, lag) in history.lags.reversed().enumerated() where lag >= 0 {
+                sums[(history.lastStep - Int64(age)) * history.stepMilliseconds, default: 0] += Int64(exactly: lag) ?? 0
+            }
+        }
+        return sums.sorted { $0.key < $1.key }.map { (Timestamp($0.key), $0.value) }
+    }
+}
