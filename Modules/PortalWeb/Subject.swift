@@ -20,6 +20,10 @@ package struct Subject: Sendable {
     var contents: [any PageContent.Type] = []
     /// Its other templates: those that pages include by name, and example programs.
     var templates: [Template] = []
+    /// Its own rules of style, which follow the shared ones in the one style sheet.
+    var styles: [[UInt8]] = []
+    /// Its own scripts, which follow the shared one in the one file. Each runs on every page, in a block of its own.
+    var scripts: [[UInt8]] = []
     package var jobs: [Job] = []
     /// The rows that describe something in a cluster. A job applies those that are left pending.
     package var provisionedRows: [any Provisionable.Type] = []

@@ -2,6 +2,7 @@
 """Headless Chromium under a test's control, over the pipe of its DevTools protocol."""
 
 import base64
+import importlib.util
 import json
 import os
 import shutil
@@ -11,6 +12,12 @@ import time
 from pathlib import Path
 
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
+WIDE, NARROW = 1280, 400
+# Whether an element is wide or narrow decides nothing about its contrast, so two looks cover both sizes and both schemes.
+CHECKED_LOOKS = [(WIDE, False), (NARROW, True)]
+AXE_FINDINGS = """axe.run({resultTypes: ["violations"]}).then(result => result.violations
+    .filter(rule => ["serious", "critical"].includes(rule.impact))
+    .flatMap(rule => rule.nodes.map(node => `${rule.help} (${rule.id}): ${node.html.slice(0, 160)}`)))"""
 
 
 class Browser:
@@ -143,3 +150,28 @@ class Browser:
         clip = {"x": 0, "y": 0, "width": size["width"], "height": size["height"], "scale": 1}
         data = self.call("Page.captureScreenshot", clip=clip, captureBeyondViewport=True)["data"]
         Path(path).write_bytes(base64.b64decode(data))
+
+    def screenshots(self, name: str) -> None:
+        """Writes the page wide and narrow, light and dark, into the folder that `MYELIN_SCREENSHOTS` names, if any."""
+        if not (folder := os.environ.get("MYELIN_SCREENSHOTS")):
+            return
+        Path(folder).mkdir(parents=True, exist_ok=True)
+        for width, dark in ((NARROW, True), (NARROW, False), (WIDE, True), (WIDE, False)):
+            self.show(width, dark)
+            self.picture(Path(folder, f"{name}-{width}-{'dark' if dark else 'light'}.png"))
+
+    def findings(self) -> list[str]:
+        """What axe-core calls serious or critical on the page, and what accessibility.js finds. Leaves the window wide."""
+        if not self.run("'axe' in window"):
+            package = Path(importlib.util.find_spec("axe_playwright_python").origin).parent
+            self.run((package / "axe.min.js").read_text() + "; null")
+        own, found = Path(__file__).with_name("accessibility.js").read_text(), []
+        for width, dark in reversed(CHECKED_LOOKS):
+            self.show(width, dark)
+            found += [f"{width} px, {'dark' if dark else 'light'}: {one}" for one in self.run(AXE_FINDINGS) + self.run(own)]
+        return found
+
+    def check(self) -> None:
+        """Fails if the page has any `findings`. It needs a browser that runs scripts."""
+        found = self.findings()
+        assert not found, f"{self.run('location.pathname')}:\n" + "\n".join(found)

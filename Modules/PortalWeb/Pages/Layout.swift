@@ -23,14 +23,15 @@ struct Layout: PageContent {
     var isAccount = false
     var search = ""
     var menu: [Entry] = []
+    var crumbs: [PageLink] = []
 
-    static func entries(at place: PageView.Place, waiting: Int) -> [Entry] {
-        let all: [(String, PagePath, PageView.Place)] = [
-            ("Home", .home, .home), ("Topics", .topics, .topics), ("Applications", .applications, .applications),
-            ("Requests", .requests, .requests), ("Teams", .teams, .teams), ("Costs", .costs, .costs),
-        ]
-        return all.map {
-            Entry(label: $0, href: $1, isCurrent: $2 == place, waiting: $2 == .requests && waiting > 0 ? waiting : nil)
+    static func entries(at current: PageView.Place, waiting: Int, isAdministrator: Bool) -> [Entry] {
+        let places: [PageView.Place] = [.home, .topics, .groups, .applications, .requests, .teams, .costs]
+        return (places + (isAdministrator ? [.admin] : [])).compactMap { place in
+            guard let link = place.link else { return nil }
+            return Entry(
+                label: link.label, href: link.href, isCurrent: place == current,
+                waiting: place == .requests && waiting > 0 ? waiting : nil)
         }
     }
 }

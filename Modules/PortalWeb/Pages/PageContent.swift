@@ -15,8 +15,12 @@ extension PageContent {
 /// One of the examples of a page.
 package struct PageExample: Sendable {
     /// Of all subjects, and those that they share.
-    static let contents: [any PageContent.Type] =
-        [Layout.self, Trouble.self, FormView.self, ReportView.self] + Subject.all.flatMap(\.contents)
+    static let contents = shared + Subject.all.flatMap(\.contents)
+    private static let shared: [any PageContent.Type] = [
+        Layout.self, Trouble.self, FormView.self, ReportView.self, PageHead.self, Stack.self, Refreshing.self,
+        Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
+        ActionView.self, PostButton.self,
+    ]
 
     package static var all: [PageExample] { contents.flatMap { examples(of: $0) } }
 

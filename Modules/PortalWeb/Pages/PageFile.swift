@@ -11,9 +11,14 @@ struct PageFile: Sendable {
     let type: String
     let bytes: [UInt8]
 
+    private static let styles = PackageResources.portal_css + Subject.all.flatMap(\.styles).joined()
+    private static let scripts = Subject.all.flatMap(\.scripts).reduce(into: PackageResources.portal_js) {
+        $0 += Array("{\n".utf8) + $1 + Array("}\n".utf8)
+    }
+
     static let all = [
-        PageFile(path: "portal.css", type: "text/css; charset=utf-8", bytes: PackageResources.portal_css),
-        PageFile(path: "portal.js", type: "text/javascript; charset=utf-8", bytes: PackageResources.portal_js),
+        PageFile(path: "portal.css", type: "text/css; charset=utf-8", bytes: styles),
+        PageFile(path: "portal.js", type: "text/javascript; charset=utf-8", bytes: scripts),
         PageFile(path: "icon.svg", type: "image/svg+xml", bytes: PackageResources.icon_svg),
     ]
     /// A hash of the files. It is part of their URLs, so browsers may cache them indefinitely.

@@ -7,7 +7,7 @@ internal import Transport
 ///
 /// Each subject declares its addresses in an extension. A route passes `":name"` for a step that varies, and reads
 /// the step with `Visit.part("name")`.
-struct PagePath: CustomStringConvertible, Sendable {
+struct PagePath: CustomStringConvertible, Equatable, Sendable {
     static let home = PagePath()
 
     /// The only stored member, because a template would find any other by its name.

@@ -19,7 +19,7 @@ struct PageRoute: Sendable {
                 return .redirect(to: PagePath.signIn.with("next", request.uri.string))
             }
             let values = FormValues(request.uri.query ?? "")
-            let visit = Visit(session: session, values: values, context: context)
+            let visit = Visit(session: session, values: values, request: request, context: context)
             return try await pages.response(show(visit), visit)
         }
     }
@@ -35,7 +35,7 @@ struct PageRoute: Sendable {
             let values = form.merging(FormValues(request.uri.query ?? ""))
             AuditedRequests.note(fields: values.filledFields)
             RequestTrail.note { $0.isDryRun = values.isPreview }
-            let visit = Visit(session: session, values: values, context: context)
+            let visit = Visit(session: session, values: values, request: request, context: context)
             return try await pages.response(act(visit), visit)
         }
     }
@@ -54,8 +54,13 @@ struct Visit: Sendable {
     let session: Session
     /// The values of the submitted form and of the query.
     let values: FormValues
+    fileprivate let request: Request
     fileprivate let context: PortalContext
 
+    /// The address that the browser asked for, without its query.
+    var path: PagePath { PagePath(request.uri.path.split(separator: "/").joined(separator: "/")) }
+    /// The values of the query alone.
+    var query: FormValues { FormValues(request.uri.query ?? "") }
     /// Numeric address of the client.
     var host: String { context.host }
     /// Where the browser reaches the portal.
@@ -68,6 +73,15 @@ struct Visit: Sendable {
 
     /// The value of a path parameter.
     func part(_ name: String) throws -> String { try context.parameters.require(name) }
+
+    /// Refuses a form unless the user has typed `name` into its `FormField.confirmation`.
+    func requireConfirmation(of name: String) throws {
+        guard values["confirm"].split(whereSeparator: \.isWhitespace) == name.split(whereSeparator: \.isWhitespace)
+        else {
+            throw TenancyRefusal.invalid(
+                field: "confirm", "type \(name) to confirm; nothing was changed", validValue: "")
+        }
+    }
 }
 
 enum PageAnswer: Sendable {
@@ -93,7 +107,8 @@ extension PortalPages {
     fileprivate func response(_ answer: PageAnswer, _ visit: Visit) async throws -> Response {
         switch answer {
         case .page(let page):
-            return try await response(page, for: visit.session, notice: PageNotice(rawValue: visit.values["done"]))
+            return try await response(
+                page, for: visit.session, notice: PageNotice(rawValue: visit.values["done"]), visit: visit)
         case .seeOther(let address, let notice):
             return .redirect(to: address.with("done", notice?.rawValue))
         case .part(let content):

@@ -11,6 +11,12 @@ internal import Tenancy
 struct PortalPages: Sendable {
     let service: SelfService
     let identity: Identity
+    private var siteMap = SiteMap([])
+
+    init(service: SelfService, identity: Identity) {
+        (self.service, self.identity) = (service, identity)
+        siteMap = SiteMap(Subject.all.flatMap { $0.pages(self) }.filter { $0.method == .get }.map(\.path))
+    }
 
     func add(to router: Router<PortalContext>) {
         router.add(middleware: TroublePages(pages: self))
@@ -21,37 +27,26 @@ struct PortalPages: Sendable {
     }
 
     /// A whole page.
+    ///
+    /// - Parameter visit: The request that the page answers, from whose address the breadcrumbs follow.
     func response(
-        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, notice: PageNotice? = nil
+        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, notice: PageNotice? = nil,
+        visit: Visit? = nil
     ) async throws -> Response {
         var layout = Layout(
-            title: page.title, content: page.content.html, notice: notice?.text)
+            title: page.tab.map { "\($0) · \(page.title)" } ?? page.title, content: page.content.html,
+            notice: notice?.text)
         if let session {
             let waiting = try await service.overview(for: session.account).toDecide.count
             layout.person = session.account.name
             layout.isAccount = page.place == .account
             layout.search = page.search
-            layout.menu = Layout.entries(at: page.place, waiting: waiting)
+            layout.menu = Layout.entries(
+                at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin)
         }
+        if let visit { layout.crumbs = siteMap.crumbs(to: page, at: visit.path, in: visit.environment) }
         return Response(
             status: status, headers: [.contentType: "text/html; charset=utf-8", .cacheControl: "no-store"],
             body: ResponseBody(byteBuffer: ByteBuffer(string: layout.html)))
     }
-}
-
-/// The main part of a page, and where it belongs.
-struct PageView: Sendable {
-    enum Place: Sendable { case home, topics, applications, requests, teams, costs, account, none }
-
-    var title: String
-    var place: Place
-    var content: any PageContent
-    /// What was searched for.
-    var search = ""
-
-    init(_ title: String, at place: Place, _ content: any PageContent) {
-        (self.title, self.place, self.content) = (title, place, content)
-    }
-
-    init(_ form: FormView, at place: Place) { self.init(form.heading, at: place, form) }
 }

@@ -6,17 +6,16 @@ internal import Mustache
 package struct Template: Sendable {
     /// The templates that belong to no subject.
     package static let shared = [
-        Template("action", PackageResources.action_mustache),
+        Template("cell", PackageResources.cell_mustache),
         Template("chart", PackageResources.chart_mustache),
-        Template("facts", PackageResources.facts_mustache),
         Template("field", PackageResources.field_mustache),
         Template("lineage", PackageResources.lineage_mustache),
         Template("links", PackageResources.links_mustache),
-        Template("panel", PackageResources.panel_mustache),
-        Template("post-button", PackageResources.post_button_mustache),
-        Template("table", PackageResources.table_mustache),
         Template("table-row", PackageResources.table_row_mustache),
+        Template("tabs", PackageResources.tabs_mustache),
+        Template("tag", PackageResources.tag_mustache),
         Template("time", PackageResources.time_mustache),
+        Template("time-chart", PackageResources.time_chart_mustache),
     ]
 
     package static let all = shared + Subject.all.flatMap(\.templates) + PageExample.contents.map { $0.template }

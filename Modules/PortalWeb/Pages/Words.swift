@@ -44,6 +44,12 @@ package enum Words {
         "\(day.month.days.lowerBound.distance(to: day) + 1) \(months[day.month.number % 12].prefix(3))"
     }
 
+    /// `24 Dec`
+    static func day(_ time: Timestamp) -> String {
+        let date = CivilTime(secondsSince1970: time.rawValue / 1_000).date
+        return "\(date.day) \(months[date.month - 1].prefix(3))"
+    }
+
     /// `December 2026`
     static func month(_ month: Month) -> String { "\(months[month.number % 12]) \(1970 + month.number / 12)" }
 

@@ -23,6 +23,8 @@ struct AuditedRequests: RouterMiddleware {
     ]
 
     let service: SelfService
+    /// The tool that an agent has called. Its request is recorded even if it only reads.
+    var tool: String?
 
     /// Notes the fields of a request's body; nil stands for a value that is neither text nor a truth value.
     static func note(fields: [(name: String, value: String?)]) {
@@ -39,7 +41,7 @@ struct AuditedRequests: RouterMiddleware {
         let (result, facts) = await RequestTrail.following { try await next(request, context) }
         let status = (try? result.get().status.code) ?? 500
         if let route = context.endpointPath, route.hasPrefix("/"), let outcome = outcome(of: request, status, facts) {
-            let call = "\(request.method.rawValue) \(route)"
+            let call = tool.map { "MCP \($0)" } ?? "\(request.method.rawValue) \(route)"
             var action = PortalAction(host: context.host, action: facts.isSignIn ? "Login" : call, outcome: outcome)
             // People type their password into the field for the address, too.
             action.person =
@@ -59,6 +61,7 @@ struct AuditedRequests: RouterMiddleware {
     private func outcome(of request: Request, _ status: Int, _ facts: RequestTrail.Facts) -> PortalAction.Outcome? {
         if facts.isSignIn { return status < 400 ? .done : .failed }
         if [401, 403, 429].contains(status) { return .denied }
+        if tool != nil { return status < 400 ? .done : .failed }
         if [.get, .head].contains(request.method) { return nil }
         if case .forbidden? = facts.refusal { return .denied }
         if status >= 400 { return facts.isDryRun ? nil : .failed }

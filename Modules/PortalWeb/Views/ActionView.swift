@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// An action that explains its consequence before the user confirms it.
-struct ActionView: Sendable {
+struct ActionView: PageContent {
+    static let template = Template("action", PackageResources.action_mustache)
+
     let csrf, does, consequence, button: String
     let href: PagePath
     var isDanger = false
@@ -13,7 +15,9 @@ struct ActionView: Sendable {
 }
 
 /// A button that submits a form without fields.
-struct PostButton: Sendable {
+struct PostButton: PageContent {
+    static let template = Template("post-button", PackageResources.post_button_mustache)
+
     let csrf, label: String
     let href: PagePath
     /// Completes the label for a screen reader, where a page has several buttons with the same label.

@@ -71,7 +71,7 @@ package struct DayChart: Sendable {
     }
 
     /// Two to six round values in equal steps, ascending, that include zero and enclose both arguments.
-    private static func marks(from lowest: Int64, to highest: Int64) -> [Int64] {
+    static func marks(from lowest: Int64, to highest: Int64) -> [Int64] {
         var (step, factors): (Int64, [(times: Int64, over: Int64)]) = (1, [(2, 1), (5, 2), (2, 1)])
         // The steps are 1, 2, 5, 10, 20 and so on.
         while 4 * step < highest - lowest {
@@ -93,7 +93,7 @@ extension DayChart.Series {
 }
 
 extension Double {
-    fileprivate var inHundredths: Double { (self * 100).rounded() / 100 }
+    var inHundredths: Double { (self * 100).rounded() / 100 }
 }
 
 extension Panel {

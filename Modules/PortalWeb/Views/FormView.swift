@@ -26,6 +26,8 @@ struct FormView: PageContent {
     var summary = ""
     var submit: String
     var cancelHref: PagePath?
+    /// Whether the form stands below the head of a page, for example in a tab. Its heading may then be empty.
+    var isPart = false
 }
 
 /// One question of a form.
@@ -55,6 +57,29 @@ struct FormField: Sendable {
     var error: String?
     /// A valid value that the user can accept with one click.
     var remedy: String?
+    var isCheckbox = false
+    var isHidden = false
+    /// A regular expression that the browser checks before it sends the form.
+    var pattern: String?
+    /// Keeps the ids of elements apart where several forms of a page have a field of this name.
+    var idPrefix = ""
+
+    static func hidden(_ name: String, _ value: String) -> FormField {
+        FormField(name: name, label: "", value: value, input: nil, isHidden: true)
+    }
+
+    /// The browser sends a value only if the box is ticked.
+    static func checkbox(_ name: String, _ label: String, isOn: Bool, help: String = "") -> FormField {
+        FormField(name: name, label: label, value: isOn ? "on" : "", help: help, input: nil, isCheckbox: true)
+    }
+
+    /// Makes the user type the name of what cannot be brought back. The handler calls `Visit.requireConfirmation`.
+    static func confirmation(of name: String) -> FormField {
+        let escaped = name.map { #"\^$.*+?()[]{}|/"#.contains($0) ? "\\\($0)" : "\($0)" }.joined()
+        return FormField(
+            name: "confirm", label: "Type \(name) to confirm", isName: true, autocomplete: "off",
+            pattern: "\\s*\(escaped)\\s*")
+    }
 
     static func name(
         _ name: String, _ label: String, _ values: FormValues, help: String, isOptional: Bool = false

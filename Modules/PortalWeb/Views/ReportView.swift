@@ -34,64 +34,30 @@ struct PageLink: Sendable {
 struct Fact: Sendable {
     let fact, figure, meaning: String
     var isWarning = false
+    /// The page that has the details or the remedy.
+    var detailsHref: PagePath?
 }
 
 /// A section of a page.
-struct Panel: Sendable {
+struct Panel: PageContent {
+    static let template = Template("panel", PackageResources.panel_mustache)
+
     var title: String
     var text: String?
     var chart: DayChart?
+    var timeChart: TimeChart?
     var picture: LineagePicture?
     var table: TableView?
     /// Whether the table only repeats the chart or the picture, and so is shown on request.
     var isFolded = false
     var link: PageLink?
+    /// The HTML of further parts.
+    var inside: [String] = []
 }
 
-struct TableView: Sendable {
-    struct Cell: Sendable {
-        let content: String
-        /// A quiet second line.
-        let note: String?
-        let target: PagePath?
-        let isWarning: Bool
-        fileprivate(set) var isFirst = false
-
-        init(_ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false) {
-            (self.content, self.note, target, self.isWarning) = (content, note, href, isWarning)
-        }
-    }
-
-    struct Row: Sendable {
-        let cells: [Cell]
-    }
-
-    static let rowCountMax = 200
-
-    let head: Row
-    let rows: [Row]
-    let foot: Row?
-    /// Says how many rows were left out.
-    let omission: String?
-
-    /// Nil if there are no rows. The first column names a row, and the others hold figures.
-    init?(_ headings: [String], rows: [[Cell]], sum: [String]? = nil) {
-        guard !rows.isEmpty else { return nil }
-        head = Row(headings.map { Cell($0) })
-        self.rows = rows.prefix(Self.rowCountMax).map { Row($0) }
-        foot = sum.map { Row($0.map { Cell($0) }) }
-        omission =
-            rows.count > Self.rowCountMax
-            ? "These are the first \(Self.rowCountMax) of \(Words.count(Int64(rows.count), "row"))." : nil
-    }
-}
-
-extension TableView.Row {
-    fileprivate init(_ cells: [TableView.Cell]) {
-        self.cells = cells.enumerated().map { index, cell in
-            var cell = cell
-            cell.isFirst = index == 0
-            return cell
-        }
+extension Panel {
+    /// A section around other parts; a nil part is left out.
+    init(_ title: String, text: String? = nil, link: PageLink? = nil, _ parts: [(any PageContent)?]) {
+        self.init(title: title, text: text, link: link, inside: parts.compactMap { $0?.html })
     }
 }

@@ -7,7 +7,8 @@ extension Layout {
     static let examples = [
         Layout(
             assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", notice: "Saved.", person: "Ann Lee",
-            isAccount: true, search: "orders", menu: entries(at: .topics, waiting: 2)),
+            isAccount: true, search: "orders", menu: entries(at: .topics, waiting: 2, isAdministrator: true),
+            crumbs: [PageLink("Home", .home), PageLink("Topics", .topics, isCurrent: true)]),
         Layout(
             assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>"),
     ]
@@ -69,9 +70,71 @@ extension ReportView {
     ]
 }
 
+extension PageHead {
+    static let examples = [
+        PageHead(
+            heading: "payments.orders", tags: [Tag("personal data", .sensitive)],
+            buttons: [PageLink("Prices", .prices)],
+            mainAction: PageLink("New topic", .newTopic), intro: "Every paid order.",
+            tabs: [PageLink("Overview", .topics, isCurrent: true), PageLink("Costs", .costs)])
+    ]
+}
+
+extension Stack {
+    static let examples = [Stack([Callout("One."), nil, Callout("Two.")], as: .columns)]
+}
+
+extension Refreshing {
+    static let examples = [Refreshing(id: "lag", from: .topics, Callout("4 hours behind."))]
+}
+
+extension Tiles {
+    static let examples = [Tiles([Fact(fact: "Cost", figure: "5.00 USD", meaning: "a month", detailsHref: .costs)])]
+}
+
+extension Callout {
+    static let examples = [Callout("The budget is exceeded.", .warning, link: PageLink("Costs", .costs))]
+}
+
+extension CodeBlock {
+    static let examples = [CodeBlock("myelin topic list")]
+}
+
+extension Properties {
+    static let examples = [Properties([("Address", .init("localhost:9092", isCode: true, isCopyable: true))])]
+}
+
+extension TableView {
+    static let examples = [
+        TableView(
+            columns: [.text("Topic"), .text("State"), .figure("Size")],
+            rows: [[.init("payments.orders"), .init("", tags: [Tag("idle")], button: .example), .init("4 kB")]],
+            sum: ["Sum", "", "4 kB"])
+    ].compactMap(\.self)
+}
+
+extension ListView {
+    static let examples = [
+        ListView(
+            ListQuery(.topics, FormValues("team=payments&sort=-size&from=1"), count: 1),
+            columns: [.text("Topic", sortKey: "name"), .figure("Size", sortKey: "size")],
+            rows: [[.init("payments.orders"), .init("4 kB")]], total: 3,
+            filters: [.text("team", "Team", FormValues("team=payments")), .checkbox("mine", "Mine", isOn: true)],
+            empty: "No topic fits."),
+        ListView(ListQuery(.topics, FormValues("")), columns: [.text("Topic")], rows: [], empty: "No topic fits."),
+    ]
+}
+
 // Parts that the examples of several pages share.
 
 extension Panel {
+    static let examples = [
+        example, Panel("Command", [CodeBlock("myelin topic list")]),
+        Panel(
+            "Lag", times: (0..<4).map { Timestamp(1_830_211_200_000 + $0 * 600_000) },
+            [.init("reports.daily", [0, 40, nil, 15])], words: Words.grouped),
+    ]
+
     static let example = Panel(
         title: "What changed most", text: "The cost of topics.",
         table: TableView(
@@ -90,12 +153,14 @@ extension FormField {
 }
 
 extension ActionView {
+    static let examples = [example]
     static let example = ActionView(
         csrf: "CSRF", does: "Delete the topic", consequence: "These would break:", button: "Delete it",
         href: .deleteTopic("payments.orders"), isDanger: true, affected: ["reports.daily"], fields: [.example])
 }
 
 extension PostButton {
+    static let examples = [example]
     static let example = PostButton(
         csrf: "CSRF", label: "Keep it", href: .keep("payments.orders"), subject: "payments.orders", step: "asked")
 }

@@ -41,15 +41,48 @@ const follow = async () => {
 }
 follow()
 
-for (const code of document.querySelectorAll("pre.code")) {
-  const button = document.createElement("button")
-  button.type = "button"
-  button.className = "plain copy"
-  button.textContent = "Copy"
-  button.addEventListener("click", async () => {
-    await navigator.clipboard.writeText(code.textContent)
-    button.textContent = "Copied"
-    setTimeout(() => { button.textContent = "Copy" }, 2000)
-  })
-  code.before(button)
+// Puts a button before each block of code, and after each element with `data-copy`. Scripts call it for what they insert.
+const addCopyButtons = root => {
+  for (const source of root.querySelectorAll("pre.code, [data-copy]")) {
+    const button = document.createElement("button")
+    const isBlock = source.matches("pre")
+    button.type = "button"
+    button.className = isBlock ? "plain copy" : "link copy"
+    button.textContent = "Copy"
+    button.addEventListener("click", async () => {
+      // Browsers offer the clipboard only to pages that came by TLS or from this machine.
+      if (navigator.clipboard) {
+        await navigator.clipboard.writeText(source.dataset.copy || source.textContent)
+      } else {
+        getSelection().selectAllChildren(source)
+        document.execCommand("copy")
+      }
+      button.textContent = "Copied"
+      setTimeout(() => { button.textContent = "Copy" }, 2000)
+    })
+    if (isBlock) source.tabIndex = 0
+    source[isBlock ? "before" : "after"](button)
+  }
 }
+addCopyButtons(document)
+
+// Keeps an element with `data-refresh` up to date. It holds still while the user types or selects text in it.
+const refresh = (part, shown) => setTimeout(async () => {
+  const isInUse = () => part.querySelector(":focus-visible") || (!getSelection().isCollapsed && getSelection().containsNode(part, true))
+  if (document.hidden || isInUse()) return refresh(part, shown)
+  const fresh = (await read(part.dataset.refresh).catch(() => null))?.getElementById(part.id)
+  part.classList.toggle("stale", !fresh)
+  if (!fresh || isInUse()) return refresh(part, shown)
+  const html = fresh.innerHTML
+  if (html !== shown) {
+    const name = details => details.id || details.querySelector("summary").textContent
+    const open = new Set([...part.querySelectorAll("details[open]")].map(name))
+    part.replaceChildren(...fresh.childNodes)
+    for (const details of part.querySelectorAll("details")) details.open ||= open.has(name(details))
+    addCopyButtons(part)
+  }
+  if (!fresh.dataset.refresh) return delete part.dataset.refresh
+  Object.assign(part.dataset, fresh.dataset)
+  refresh(part, html)
+}, 1000 * (part.dataset.seconds ?? 5))
+for (const part of document.querySelectorAll("[data-refresh]")) refresh(part)

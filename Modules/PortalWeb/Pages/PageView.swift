@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The main part of a page, and where it belongs.
+struct PageView: Sendable {
+    /// A part of the portal, as the menu has it.
+    enum Place: Sendable, CaseIterable {
+        case home, topics, groups, applications, requests, teams, costs, admin, account, none
+
+        /// Its first page.
+        var link: PageLink? {
+            switch self {
+            case .home: PageLink("Home", .home)
+            case .topics: PageLink("Topics", .topics)
+            case .groups: PageLink("Consumer groups", PagePath("groups"))
+            case .applications: PageLink("Applications", .applications)
+            case .requests: PageLink("Requests", .requests)
+            case .teams: PageLink("Teams", .teams)
+            case .costs: PageLink("Costs", .costs)
+            case .admin: PageLink("Administration", PagePath("admin"))
+            case .account: PageLink("Account", .account)
+            case .none: nil
+            }
+        }
+    }
+
+    var title: String
+    var place: Place
+    var content: any PageContent
+    /// What was searched for.
+    var search = ""
+    /// The name of the open tab, unless that is the first.
+    var tab: String?
+    /// The breadcrumbs between Home and this page; nil to derive them from the page's address.
+    var ancestors: [PageLink]?
+
+    init(_ title: String, at place: Place, _ content: any PageContent) {
+        (self.title, self.place, self.content) = (title, place, content)
+    }
+
+    init(_ form: FormView, at place: Place) { self.init(form.heading, at: place, form) }
+}

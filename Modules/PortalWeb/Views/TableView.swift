@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A table whose first column names each row.
+struct TableView: PageContent {
+    static let template = Template("table", PackageResources.table_mustache)
+
+    struct Column: Sendable {
+        let caption: String
+        /// Figures are aligned to the right.
+        let isFigure: Bool
+        /// The `ListQuery.sortKey` that the head asks for; nil if the rows cannot be sorted by this column.
+        let sortKey: String?
+        var sortHref: PagePath?
+        /// The value of `aria-sort`, if the rows are sorted by this column.
+        var order: String?
+
+        static func text(_ caption: String, sortKey: String? = nil) -> Column {
+            Column(caption: caption, isFigure: false, sortKey: sortKey)
+        }
+
+        static func figure(_ caption: String, sortKey: String? = nil) -> Column {
+            Column(caption: caption, isFigure: true, sortKey: sortKey)
+        }
+    }
+
+    struct Cell: Sendable {
+        let content: String
+        /// A quiet second line.
+        let note: String?
+        let target: PagePath?
+        /// The classes of the content.
+        let look: String?
+        let isCopyable: Bool
+        let cellTags: [Tag]
+        let cellButton: PostButton?
+        fileprivate(set) var isFirst = false
+        fileprivate(set) var isFigure = false
+
+        init(
+            _ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false,
+            isCode: Bool = false, isCopyable: Bool = false, tags: [Tag] = [], button: PostButton? = nil
+        ) {
+            let classes = (isWarning ? ["late"] : []) + (isCode ? ["name"] : [])
+            (self.content, self.note, target, self.isCopyable) = (content, note, href, isCopyable)
+            (look, cellTags, cellButton) = (classes.isEmpty ? nil : classes.joined(separator: " "), tags, button)
+        }
+    }
+
+    struct Row: Sendable {
+        let cells: [Cell]
+    }
+
+    static let rowCountMax = 200
+
+    let heads: [Column]
+    let rows: [Row]
+    let foot: Row?
+    /// Says how many rows were left out.
+    let omission: String?
+
+    /// Nil if there are no rows.
+    init?(columns: [Column], rows: [[Cell]], sum: [String]? = nil) {
+        guard !rows.isEmpty else { return nil }
+        heads = columns
+        self.rows = rows.prefix(Self.rowCountMax).map { Row($0, under: columns) }
+        foot = sum.map { Row($0.map { Cell($0) }, under: columns) }
+        omission =
+            rows.count > Self.rowCountMax
+            ? "These are the first \(Self.rowCountMax) of \(Words.count(Int64(rows.count), "row"))." : nil
+    }
+
+    /// A table in which all columns but the first hold figures; nil if there are no rows.
+    init?(_ headings: [String], rows: [[Cell]], sum: [String]? = nil) {
+        self.init(columns: headings.enumerated().map { $0 == 0 ? .text($1) : .figure($1) }, rows: rows, sum: sum)
+    }
+}
+
+extension TableView.Row {
+    fileprivate init(_ cells: [TableView.Cell], under columns: [TableView.Column]) {
+        self.cells = zip(cells, columns).enumerated().map { index, pair in
+            var cell = pair.0
+            (cell.isFirst, cell.isFigure) = (index == 0, pair.1.isFigure)
+            return cell
+        }
+    }
+}
