@@ -10,7 +10,7 @@ internal import Tenancy
 /// The API for programs, under `/api/v1`.
 struct APIServer: Sendable {
     static let root = "api/v1"
-    fileprivate static let prefix = "/\(root)/"
+    static let prefix = "/\(root)/"
 
     let service: SelfService
     let identity: Identity
@@ -42,41 +42,59 @@ struct APIServer: Sendable {
         router.add(middleware: APIProblems(routes: routes, logger: service.logger))
         for route in routes {
             router.on(RouterPath(Self.prefix + route.path), method: route.method) { request, context in
-                try await answer(route, request, context)
+                let caller = route.access == .anybody ? nil : try await caller(request)
+                return try await answer(route, request, context, for: caller).response()
             }
         }
+        MCPServer(api: self, routes: routes).add(to: router)
     }
 
-    private func answer(_ route: Route, _ request: Request, _ context: PortalContext) async throws -> Response {
-        let caller = route.access == .anybody ? nil : try await caller(request)
-        try uses.use(caller?.email ?? context.host, at: .now)
-        RequestTrail.note { $0.isDryRun = route.path.hasSuffix("/check") }
+    /// Serves a program's request, or the one that an agent's tool stands for.
+    ///
+    /// - Parameter caller: nil only for routes that need no authentication.
+    func answer(
+        _ route: Route, _ request: Request, _ context: PortalContext, for caller: Caller?
+    ) async throws -> any Reply {
+        try uses.use(caller?.account.email ?? context.host, at: .now)
+        guard caller?.isReadOnly != true || route.changesNothing else {
+            throw TenancyRefusal.forbidden(needs: "a token that is not limited to reading")
+        }
+        RequestTrail.note { $0.isDryRun = route.isDryRun }
         let body = try await request.body.collect(upTo: .max)
         return try await route.answer(
-            Call(request, body: Array(buffer: body), context, service: service, by: caller))
+            Call(request, body: Array(buffer: body), context, service: service, by: caller?.account))
     }
 
     /// Programs send a bearer token. Scripts of the portal's own pages use the browser's session, and add its CSRF
     /// token to requests that change something.
-    private func caller(_ request: Request) async throws -> Account {
-        if let header = request.headers[.authorization] {
-            let parts = header.split(separator: " ")
-            if parts.count == 2, parts[0].lowercased() == "bearer",
-                let account = try await service.holder(of: String(parts[1]), .api)?.account
-            {
-                return account
-            }
-        } else if let session = try await identity.signedIn(request) {
+    private func caller(_ request: Request) async throws -> Caller {
+        if request.headers[.authorization] == nil, let session = try await identity.signedIn(request) {
             let token = HTTPField.Name("x-csrf-token").flatMap { request.headers[$0] }
             if [.get, .head].contains(request.method) || identity.isGenuine(request, csrfToken: token, in: session) {
-                return session.account
+                return Caller(account: session.account, isReadOnly: false)
             }
         }
-        throw Problem(
-            .unauthorized,
-            "this needs a valid token: 'Authorization: Bearer TOKEN'; POST \(Self.prefix)tokens gives one",
-            headers: ["www-authenticate": "Bearer"])
+        return try await bearer(of: request)
     }
+
+    func bearer(of request: Request) async throws -> Caller {
+        let parts = request.headers[.authorization]?.split(separator: " ") ?? []
+        guard parts.count == 2, parts[0].lowercased() == "bearer",
+            let (token, account) = try await service.holder(of: String(parts[1]), .api)
+        else {
+            throw Problem(
+                .unauthorized,
+                "this needs a valid token: 'Authorization: Bearer TOKEN'; POST \(Self.prefix)tokens gives one",
+                headers: ["www-authenticate": "Bearer"])
+        }
+        return Caller(account: account, isReadOnly: token.isReadOnly == true)
+    }
+}
+
+/// The account behind a request, and what its token allows.
+struct Caller: Sendable {
+    let account: Account
+    let isReadOnly: Bool
 }
 
 /// Turns errors of API routes into problem details.
@@ -93,11 +111,9 @@ private struct APIProblems: RouterMiddleware {
         do {
             return try await next(request, context)
         } catch {
-            guard request.uri.path.hasPrefix("/api") else { throw error }
+            guard request.uri.path.hasPrefix("/api") || request.uri.path == MCPServer.path else { throw error }
             if (error as? HTTPError)?.status == .notFound { return try unknown(request).response() }
-            if let problem = Problem(error) { return try problem.response() }
-            logger.error("a request to the API failed: \(error)", metadata: ["method": "\(request.method)"])
-            return try Problem(.internalServerError, "the portal failed; its log tells why").response()
+            return try Problem(error, of: request, logger: logger).response()
         }
     }
 
@@ -113,5 +129,17 @@ private struct APIProblems: RouterMiddleware {
         }
         let known = methods.joined(separator: ", ")
         return Problem(.methodNotAllowed, "this page knows \(known)", headers: ["allow": known])
+    }
+}
+
+extension Problem {
+    /// An unexpected error goes to the log, and the client learns only that.
+    init(_ error: any Error, of request: Request, logger: Logger) {
+        guard let known = Problem(error) else {
+            logger.error("a request to the API failed: \(error)", metadata: ["method": "\(request.method)"])
+            self = Problem(.internalServerError, "the portal failed; its log tells why")
+            return
+        }
+        self = known
     }
 }

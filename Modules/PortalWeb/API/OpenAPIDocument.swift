@@ -95,8 +95,7 @@ extension Route {
     }
 
     private var parameters: [JSONValue] {
-        let steps = path.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0.dropFirst().dropLast()) }
-        var parameters: [JSONValue] = steps.map { step in
+        var parameters: [JSONValue] = pathParameters.map { step in
             let rule: JSONValue = step == "part" ? ["enum": .array(RecordPart.words)] : ["minLength": 1]
             return ["name": .string(step), "in": "path", "required": true, "schema": rule.adding(["type": "string"])]
         }

@@ -10,7 +10,13 @@ internal import PortalService
 protocol Reply: Sendable {
     /// Every status and body that this type can produce, for the OpenAPI document.
     static var kinds: [ReplyKind] { get }
+    /// The body, if it is JSON.
+    var content: (any APIBody)? { get }
     func response() throws -> Response
+}
+
+extension Reply {
+    var content: (any APIBody)? { nil }
 }
 
 struct ReplyKind: Sendable {
@@ -42,6 +48,7 @@ struct OK<Body: APIBody>: Reply {
     init(_ body: Body, version: String? = nil) { (self.body, self.version) = (body, version) }
 
     static var kinds: [ReplyKind] { [ReplyKind(status: .ok, body: Body.self)] }
+    var content: (any APIBody)? { body }
     func response() throws -> Response { try Response(.ok, body, version: version) }
 }
 
@@ -50,6 +57,7 @@ struct Created<Body: APIBody>: Reply {
     init(_ body: Body) { self.body = body }
 
     static var kinds: [ReplyKind] { [ReplyKind(status: .created, body: Body.self)] }
+    var content: (any APIBody)? { body }
     func response() throws -> Response { try Response(.created, body) }
 }
 
@@ -59,6 +67,7 @@ struct Accepted<Body: APIBody>: Reply {
     init(_ body: Body) { self.body = body }
 
     static var kinds: [ReplyKind] { [ReplyKind(status: .accepted, body: Body.self)] }
+    var content: (any APIBody)? { body }
     func response() throws -> Response { try Response(.accepted, body) }
 }
 
@@ -95,6 +104,13 @@ enum Either<First: Reply, Second: Reply>: Reply {
     case second(Second)
 
     static var kinds: [ReplyKind] { First.kinds + Second.kinds }
+
+    var content: (any APIBody)? {
+        switch self {
+        case .first(let reply): reply.content
+        case .second(let reply): reply.content
+        }
+    }
 
     func response() throws -> Response {
         switch self {

@@ -13,6 +13,10 @@ struct Route: Sendable {
         case anybody
         case account
         case viewer, developer, admin
+        /// A viewer of the tenant, or an account that sees all costs.
+        case costViewer = "viewer of costs"
+        /// An account that sees the costs of all tenants.
+        case finance
         case platformAdmin = "platform administrator"
     }
 
@@ -26,8 +30,16 @@ struct Route: Sendable {
     let replies: [ReplyKind]
     /// Whether the route honours `If-Match`.
     let isVersioned: Bool
-    let answer: @Sendable (Call) async throws -> Response
+    let answer: @Sendable (Call) async throws -> any Reply
     var counterparts = Counterparts()
+
+    /// Whether the route only tells what a change would do.
+    var isDryRun: Bool { path.hasSuffix("/check") }
+    var changesNothing: Bool { method == .get || isDryRun }
+    /// The names of the path's parameters.
+    var pathParameters: [String] {
+        path.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0.dropFirst().dropLast()) }
+    }
 
     /// A route for requests without a body.
     init<Answer: Reply>(
@@ -37,7 +49,7 @@ struct Route: Sendable {
     ) {
         (self.method, self.path, self.summary, self.access, self.query) = (method, path, summary, access, query)
         (body, replies, self.isVersioned) = (nil, Answer.kinds, isVersioned)
-        answer = { try await handle($0).response() }
+        answer = { try await handle($0) }
     }
 
     init<Body: APIBody, Answer: Reply>(
@@ -48,7 +60,7 @@ struct Route: Sendable {
         (self.method, self.path, self.summary, self.access, self.query) = (method, path, summary, access, query)
         (body, replies, self.isVersioned) = (Body.self, Answer.kinds, isVersioned)
         let reader = BodyReader<Body>()
-        answer = { try await handle($0, reader.read($0)).response() }
+        answer = { try await handle($0, reader.read($0)) }
     }
 }
 

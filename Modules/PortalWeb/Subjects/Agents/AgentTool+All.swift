@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+
+extension AgentTool {
+    /// The few routes that answer most questions. A model chooses by the description, so each says when to use it.
+    static func all(of routes: [Route]) -> [AgentTool] {
+        func tool(_ name: String, _ call: String, _ description: String) -> AgentTool {
+            guard let route = routes.first(where: { "\($0.method.rawValue) \($0.path)" == call }) else {
+                preconditionFailure("the tool \(name) needs the route \(call)")
+            }
+            return AgentTool(name, route, description)
+        }
+        return [
+            tool(
+                "whoami", "GET me",
+                "Tells whose token you use, and the teams and roles of that person. Call it to learn the names of "
+                    + "the user's teams, or why another tool was refused."),
+            tool(
+                "search_topics", "GET topics",
+                "Searches the catalogue of all teams' topics, also those that you may not read. Call it to find data "
+                    + "when you do not know a topic's exact name."),
+            tool(
+                "describe_topic", "GET topics/{topic}",
+                "Tells a topic's owner, description, classification, partitions and settings, such as its retention."),
+            tool(
+                "get_schema", "GET topics/{topic}/schemas/{part}",
+                "Gives the Avro, Protobuf or JSON schema of a topic, with its versions and its compatibility level. "
+                    + "Call it before you write a program that reads or writes the topic."),
+            tool(
+                "check_schema", "POST topics/{topic}/schemas/{part}/check",
+                "Tells whether a new version of a topic's schema would be accepted, and which readers it would break. "
+                    + "It changes nothing. `schema` is the whole schema as text."),
+            tool(
+                "find_records", "GET topics/{topic}/records",
+                "Reads records of a topic, decoded by its schema: the latest ones, or those with a key, a text, a time "
+                    + "or an offset. Masked fields are hidden and never matched. A search is bounded: while the answer "
+                    + "has `next`, pass that as `cursor` to go on. It needs a role in the owning team, or access."),
+            tool(
+                "get_lineage", "GET topics/{topic}/lineage",
+                "Tells which applications were seen writing and reading a topic, and the topics before and after it. "
+                    + "Call it to learn where data comes from, or whom a change would affect."),
+            tool(
+                "get_costs", "GET tenants/{tenant}/costs",
+                "Gives a team's cost by day, and the topics whose cost has changed most. Amounts are in minor units "
+                    + "of `currency`: with 2 `minorDigits`, 1250 is 12.50."),
+            tool(
+                "list_applications", "GET tenants/{tenant}/applications",
+                "Lists a team's applications, which are the logins of its programs. It never gives a key."),
+            tool(
+                "request_access", "POST topics/{topic}/access",
+                "Asks the owners of a topic to let an application of the user's team read or write it. `application` "
+                    + "is a full name from list_applications, and `purpose` tells the owners why. Access begins only "
+                    + "when they approve, unless the answer's `state` says that it is approved already."),
+        ]
+    }
+}
