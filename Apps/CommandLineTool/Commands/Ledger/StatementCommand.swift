@@ -16,7 +16,8 @@ struct StatementCommand: ParsableCommand {
               myelin statement all last
             """,
         subcommands: [
-            StatementShow.self, StatementList.self, StatementAll.self, StatementCorrect.self, StatementBalance.self,
+            StatementShow.self, StatementList.self, StatementAll.self, StatementOutlook.self, StatementCorrect.self,
+            StatementBalance.self,
         ], defaultSubcommand: StatementShow.self)
 }
 
@@ -104,7 +105,7 @@ struct StatementList: ParsableCommand, PortalCommand {
 
 struct StatementAll: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "all", abstract: "Shows all tenants by cost centre. For platform administrators.",
+        commandName: "all", abstract: "Shows all tenants by cost centre. For cost viewers.",
         discussion: """
             EXAMPLES:
               myelin statement all
@@ -131,7 +132,7 @@ struct StatementAll: ParsableCommand, PortalCommand {
 
 struct StatementBalance: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "balance", abstract: "Shows the trial balance of a month. For platform administrators.",
+        commandName: "balance", abstract: "Shows the trial balance of a month. For cost viewers.",
         discussion: """
             EXAMPLES:
               myelin statement balance last

@@ -13,7 +13,7 @@ extension StatementView.Line {
         case "": ""
         case "bytes": Units.bytes(quantity)
         case "byte-hours": "\(Units.bytes(quantity))·h"
-        case "partition-seconds": "\(Units.fixed(Double(quantity) / 3600, digits: 1)) h"
+        case "partition-seconds": "\(Units.fixed(Double(quantity) / 3600, digits: 4)) h"
         default: Units.count(quantity)
         }
     }

@@ -8,6 +8,8 @@ internal import Telemetry
 /// a scrape costs nothing.
 package final class CostMetrics: Sendable {
     private let cached = Mutex("")
+    /// The same round's figures for the pages; nil until the first round.
+    let outlook = Mutex<Outlook?>(nil)
 
     /// Empty until the worker's first round.
     package var text: String { cached.withLock { $0 } }

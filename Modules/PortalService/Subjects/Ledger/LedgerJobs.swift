@@ -2,7 +2,6 @@
 
 internal import Ledger
 internal import Logging
-internal import Primitives
 internal import Tenancy
 internal import Usage
 internal import UsageStore
@@ -24,10 +23,10 @@ extension PortalWorker {
         await withDiscardingTaskGroup { group in
             group.addTask { await repeating("payers", seconds: Self.bookSeconds) { try await notePayers() } }
             group.addTask {
-                var readings = RunningReadings()
+                var usage = RunningUsage()
                 await repeating("budgets", seconds: Self.bookSeconds) {
                     guard try await isUsageKnown() else { return }
-                    let took = try await ContinuousClock().measure { try await watchBudgets(&readings) }
+                    let took = try await ContinuousClock().measure { try await watchBudgets(&usage) }
                     try await Task.sleep(for: min(took * Self.restFactor, .seconds(Self.restSecondsMax)))
                 }
             }
@@ -57,48 +56,13 @@ extension PortalWorker {
         }
     }
 
-    private func watchBudgets(_ running: inout RunningReadings) async throws {
-        let today = Day(.now)
-        let readings = try await running.update(on: today) { try await service.summedFlows(in: $0...$0).readings }
-        let tariff = try await service.tariff(of: today.month)
-        let costs = try await store.read { try $0.runningCosts(for: readings, under: tariff) }
+    private func watchBudgets(_ usage: inout RunningUsage) async throws {
+        let costs = try await service.renewOutlook(&usage).costs
         service.costMetrics.replace(with: costs)
         for (bill, budget) in costs where budget?.needsReview(after: bill) == true {
             // The cached readings only find the candidates. A tenant is told or slowed on its exact bill.
             let exact = try await service.runningBill(of: bill.tenant)
             try await store.change { try $0.reviewBudget(after: exact) }
-        }
-    }
-}
-
-/// The readings of the running month, kept by day so that a round reads two days and not all of them.
-private struct RunningReadings {
-    private var days: [Day: [String: Readings]] = [:]
-    private var roundCount = 0
-
-    /// Reads today, the days that are not known yet, and one earlier day in turn. That brings in late reports and
-    /// topics that have changed their owner.
-    mutating func update(
-        on today: Day, read: (Day) async throws -> [String: Readings]
-    ) async throws -> [String: Readings] {
-        let known = today.month.days.lowerBound...today
-        let turn = known.lowerBound.advanced(by: roundCount % known.count)
-        roundCount += 1
-        days = days.filter { known.contains($0.key) }
-        if days[today] == nil { days[today.advanced(by: -1)] = nil }
-        for day in known where day == today || day == turn || days[day] == nil { days[day] = try await read(day) }
-        return days.values.reduce(into: [:]) { sums, day in
-            for (payer, readings) in day { sums[payer, default: Readings()] += readings }
-        }
-    }
-}
-
-extension StoredRows {
-    /// The bill and the budget of each tenant, and the bill of the unallocated usage.
-    fileprivate func runningCosts(for readings: [String: Readings], under tariff: Tariff) throws -> [(Bill, Budget?)] {
-        let tenants = try page(Payer.self, atMost: .max).filter { $0.deletedIn == nil }.map(\.tenant)
-        return try (tenants + [TenantFlow.unallocated]).map { name in
-            (try bill(of: name, for: readings[name] ?? Readings(), under: tariff), try budget(of: name))
         }
     }
 }

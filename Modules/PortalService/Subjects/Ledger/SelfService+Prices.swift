@@ -49,6 +49,31 @@ extension SelfService {
         try await store.change { try $0.setPrices(plans, from: month, by: account) }
     }
 
+    /// Adds or replaces one plan from `month` on. The other plans stay as they are in that month.
+    ///
+    /// - Parameter isNew: Whether a plan of this name is a mistake, and not the one to replace.
+    package func setPlan(_ plan: Plan, isNew: Bool, from month: Month, by account: Account) async throws {
+        try await store.change { draft in
+            try draft.check(isName: plan.name, field: "name", example: "premium")
+            var plans = try draft.prices(in: month, of: try draft.books(at: .now)).plans
+            if let index = plans.firstIndex(where: { $0.name == plan.name }) {
+                guard !isNew else { throw TenancyRefusal.alreadyExists("plan", name: plan.name) }
+                plans[index] = plan
+            } else {
+                plans.append(plan)
+            }
+            try draft.setPrices(plans, from: month, by: account)
+        }
+    }
+
+    package func removePlan(_ name: String, from month: Month, by account: Account) async throws {
+        try await store.change { draft in
+            let plans = try draft.prices(in: month, of: try draft.books(at: .now)).plans
+            guard plans.contains(where: { $0.name == name }) else { throw TenancyRefusal.notFound("plan", name: name) }
+            try draft.setPrices(plans.filter { $0.name != name }, from: month, by: account)
+        }
+    }
+
     package func assignPlan(_ plan: String, to tenant: String, from month: Month, by account: Account) async throws {
         try await store.change { try $0.assignPlan(plan, to: tenant, from: month, by: account) }
     }
@@ -61,11 +86,33 @@ extension SelfService {
     }
 }
 
+// MARK: Who sees costs
+
+extension Account {
+    package func checkSeesAllCosts() throws {
+        guard seesAllCosts else { throw TenancyRefusal.forbidden(needs: "a platform administrator or a cost viewer") }
+    }
+}
+
+extension StoredRows {
+    func tenant(_ name: String, showingCostsTo account: Account) throws -> Tenant {
+        if account.seesAllCosts, let tenant = try find(Tenant.self, name) { return tenant }
+        return try tenant(name, for: account, as: .viewer)
+    }
+}
+
+extension SelfService {
+    /// The tenant, for its members and for accounts that see all costs.
+    package func tenant(_ name: String, showingCostsTo account: Account) async throws -> Tenant {
+        try await store.read { try $0.tenant(name, showingCostsTo: account) }
+    }
+}
+
 // MARK: Budgets
 
 extension SelfService {
     package func budget(of tenant: String, for account: Account) async throws -> BudgetStatus {
-        let owner = try await self.tenant(tenant, for: account)
+        let owner = try await self.tenant(tenant, showingCostsTo: account)
         let bill = try await runningBill(of: tenant)
         return try await store.read { rows in
             BudgetStatus(

@@ -50,12 +50,12 @@ extension Month {
 // MARK: One tenant
 
 extension SelfService {
-    /// Platform administrators can also ask for a deleted tenant, for a former one such as `hr~1`, and for
+    /// An account that sees all costs can also ask for a deleted tenant, for a former one such as `hr~1`, and for
     /// `TenantFlow.unallocated`.
     package func statement(of tenant: String, in month: Month, for account: Account) async throws -> Monthly<Statement>
     {
         let first = try await store.read { rows in
-            guard account.isPlatformAdmin, try rows.isInLedger(tenant) else {
+            guard account.seesAllCosts, try rows.isInLedger(tenant) else {
                 return try rows.firstMonth(of: tenant, visibleTo: account)
             }
             return month
@@ -118,15 +118,15 @@ extension SelfService {
     ) async throws -> Monthly<TopicCost> {
         let view = try await entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
-        guard view.role != nil else {
+        guard view.role != nil || account.seesAllCosts else {
             throw TenancyRefusal.forbidden(needs: "a role in the tenant that owns '\(name)'")
         }
         let owner = view.topic.tenant
         let isVisible = try await store.read {
-            try account.isPlatformAdmin || month >= $0.firstMonth(of: owner, visibleTo: account)
+            try account.seesAllCosts || month >= $0.firstMonth(of: owner, visibleTo: account)
         }
         let all = try await flows(of: .topic(name), in: month.days, of: environment)
-        let visible = account.isPlatformAdmin ? all : all.filter { $0.owner == owner }
+        let visible = account.seesAllCosts ? all : all.filter { $0.owner == owner }
         let payers = visible.flatMap { [$0.payer, $0.owner] } + [owner]
         let tariff = try await tariff(of: month)
         var cost = TopicCost(items: [])
@@ -165,9 +165,9 @@ extension SelfService {
 // MARK: All tenants
 
 extension SelfService {
-    /// The bills that are not empty, sorted by payer. For platform administrators.
+    /// The bills that are not empty, sorted by payer. For accounts that see all costs.
     package func bills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
-        try account.checkKeepsBooks()
+        try account.checkSeesAllCosts()
         let tariff = try await tariff(of: month)
         let bills =
             tariff.isClosed
@@ -176,7 +176,7 @@ extension SelfService {
         return try await monthly(bills, under: tariff)
     }
 
-    /// The statements of all payers as one CSV file. For platform administrators.
+    /// The statements of all payers as one CSV file. For accounts that see all costs.
     package func export(_ month: Month, as export: StatementExport, for account: Account) async throws -> String {
         let bills = try await bills(in: month, for: account)
         var text = export.header(under: bills.tariff)

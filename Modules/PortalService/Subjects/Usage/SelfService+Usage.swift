@@ -44,7 +44,7 @@ extension SelfService {
     ) async throws -> UsageSummary {
         let first = try await store.read { try $0.firstMonth(of: tenant, visibleTo: account) }.days.lowerBound
         // Earlier commits are those of another tenant that had the name.
-        let start = max(days.lowerBound.start, try await self.tenant(tenant, for: account).createdAt)
+        let start = max(days.lowerBound.start, try await self.tenant(tenant, showingCostsTo: account).createdAt)
         let flows = try await flows(ofTenant: tenant, in: days)
             .filter { $0.flow.day >= first && (includesOthers || $0.payer == tenant) }
         let groups = try await groups(of: Set(flows.map(Endpoints.init)), since: start)
@@ -95,7 +95,7 @@ extension StoredRows {
     /// Checks that the account may see the tenant's figures. Members see nothing of the months before the tenant was
     /// created, which may be those of a deleted tenant with the same name.
     package func firstMonth(of tenant: String, visibleTo account: Account) throws -> Month {
-        let tenant = try self.tenant(tenant, for: account, as: .viewer)
-        return account.isPlatformAdmin ? Month(number: 0) : Day(tenant.createdAt).month
+        let tenant = try self.tenant(tenant, showingCostsTo: account)
+        return account.seesAllCosts ? Month(number: 0) : Day(tenant.createdAt).month
     }
 }

@@ -87,7 +87,9 @@ struct AgentTool: Sendable {
         let query = names.compactMap { name in text(of: name, in: arguments).map { (name, $0) } }
         let members = arguments.filter { !(route.pathParameters + names).contains($0.name) }
         let head = HTTPRequest(method: route.method, scheme: nil, authority: nil, path: "\(path)?\(query.formEncoded)")
-        return (Request(head: head, body: RequestBody(buffer: ByteBuffer(string: JSONValue.object(members).text))), context)
+        return (
+            Request(head: head, body: RequestBody(buffer: ByteBuffer(string: JSONValue.object(members).text))), context
+        )
     }
 
     /// nil for an argument that is absent, null or empty: models write all three for one that they do not need.

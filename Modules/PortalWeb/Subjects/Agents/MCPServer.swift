@@ -18,7 +18,9 @@ struct MCPServer: Sendable {
     /// About 60,000 tokens. A larger answer would crowd everything else out of a model's context.
     private static let answerByteCountMax = 256 << 10
     private static let info: JSONValue = ["name": "myelin", "title": "Myelin", "version": .string(releaseVersion)]
-    private static let introduction: JSONValue = ["capabilities": ["tools": [:]], "instructions": .string(instructions)]
+    private static let introduction: JSONValue = [
+        "capabilities": ["tools": [:]], "instructions": .string(instructions),
+    ]
     private static let instructions = """
         Myelin is an event-streaming platform that Kafka's clients use. A team, called a tenant here, owns topics, \
         applications and consumer groups, which are named `tenant.name`. Begin with whoami or search_topics. You have \

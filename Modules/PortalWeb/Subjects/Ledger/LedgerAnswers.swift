@@ -45,7 +45,8 @@ extension AllStatements {
             month: tariff.month, state: MonthState(tariff), mode: tariff.mode, currency: tariff.currency,
             minorDigits: tariff.currency.digitCount, sum: bills.value.reduce(0) { $0 + $1.sum },
             tenants: bills.value.map { BillView($0, under: tariff) },
-            costCentres: bills.value.shares(\.sum, by: \.costCentre).map(ShareView.init), warnings: bills.warnings)
+            costCentres: bills.value.withUnifiedCostCentres.shares(\.sum, by: \.costCentre).map(ShareView.init),
+            warnings: bills.warnings)
     }
 }
 

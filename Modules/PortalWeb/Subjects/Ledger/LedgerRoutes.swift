@@ -6,29 +6,49 @@ internal import PortalAPI
 internal import PortalService
 
 extension APIServer {
-    var ledgerRoutes: [Route] {
+    var ledgerRoutes: [Route] { statementRoutes + priceRoutes }
+
+    private var statementRoutes: [Route] {
         [
             Route(
-                .get, "tenants/{tenant}/statements", "The sums of a tenant's statements, the newest first", .viewer,
-                query: .paging, use: bills),
+                .get, "tenants/{tenant}/statements", "The sums of a tenant's statements, the newest first", .costViewer,
+                query: .paging, use: bills
+            ).offered(on: .costs(of: ":team"), by: "statement list"),
             Route(
                 .get, "tenants/{tenant}/statements/{month}", "A tenant's statement of a month, such as 2027-12",
-                .viewer, query: [.format, .grouping], use: statement),
+                .costViewer, query: [.format, .grouping], use: statement
+            ).offered(on: .statement(of: ":team", in: ":month"), by: "statement show"),
             Route(
                 .post, "tenants/{tenant}/corrections", "Add an amount to the running month, or take one off",
-                .platformAdmin, use: correct),
-            Route(.put, "tenants/{tenant}/plan", "Put a tenant on a plan", .platformAdmin, use: assignPlan),
+                .platformAdmin, use: correct
+            ).offered(on: .correction(of: ":team"), by: "statement correct"),
             Route(
-                .get, "statements/{month}", "The statements of all tenants, by cost centre", .platformAdmin,
-                query: [.format], use: allStatements),
-            Route(
-                .get, "journal/{month}", "The journal entries of a month", .platformAdmin, query: .paging, use: journal),
-            Route(.get, "trial-balance/{month}", "The balance of each account", .platformAdmin, use: trialBalance),
-            Route(.get, "prices", "The price book", .account, use: prices),
-            Route(.patch, "prices", "Set the currency, or switch chargeback on or off", .platformAdmin, use: setBooks),
-            Route(.put, "prices/{month}", "Set the prices from a month on", .platformAdmin, use: setPrices),
-            Route(.delete, "prices/{month}", "Remove a version of the prices", .platformAdmin, use: removePrices),
-            Route(.get, "metrics", "Cost and budget of each tenant, for Prometheus", .platformAdmin, use: metrics),
+                .get, "statements/{month}", "The statements of all tenants, by cost centre", .finance,
+                query: [.format], use: allStatements
+            ).offered(on: .costs, by: "statement all"),
+            Route(.get, "outlook", "Forecasts and budgets of all tenants, and their reuse", .finance, use: outlook)
+                .offered(on: .costs, .value, by: "statement outlook"),
+            Route(.get, "journal/{month}", "The journal entries of a month", .finance, query: .paging, use: journal)
+                .offered(gap: "Accounting systems import it. People read its sums, the trial balance."),
+            Route(.get, "trial-balance/{month}", "The balance of each account", .finance, use: trialBalance)
+                .offered(on: .trialBalance, by: "statement balance"),
+            Route(.get, "metrics", "Cost and budget of each tenant, for Prometheus", .finance, use: metrics)
+                .offered(gap: "Prometheus scrapes it. People read the outlook."),
+        ]
+    }
+
+    private var priceRoutes: [Route] {
+        [
+            Route(.get, "prices", "The price book", .account, use: prices)
+                .offered(on: .prices, .priceBook, by: "price show", "price list"),
+            Route(.patch, "prices", "Set the currency, or switch chargeback on or off", .platformAdmin, use: setBooks)
+                .offered(on: .books, by: "price currency", "price chargeback"),
+            Route(.put, "prices/{month}", "Set the prices from a month on", .platformAdmin, use: setPrices)
+                .offered(on: .plan, .planRemoval, by: "price set"),
+            Route(.delete, "prices/{month}", "Remove a version of the prices", .platformAdmin, use: removePrices)
+                .offered(on: .priceRemoval, by: "price remove"),
+            Route(.put, "tenants/{tenant}/plan", "Put a tenant on a plan", .platformAdmin, use: assignPlan)
+                .offered(on: .plan(of: ":team"), by: "price plan"),
         ]
     }
 
@@ -58,6 +78,10 @@ extension APIServer {
         return .second(CSVFile(name: export.fileName("statements-\(month)"), text: text))
     }
 
+    private func outlook(_ call: Call) async throws -> OK<OutlookView> {
+        OK(OutlookView(try await service.outlook(for: call.account)))
+    }
+
     private func correct(_ call: Call, _ new: NewCorrection) async throws -> Created<CorrectionView> {
         let correction = try await call.service.correct(
             call.path("tenant"), by: new.amount, corrects: new.corrects, reason: new.reason, by: call.account)
@@ -76,7 +100,7 @@ extension APIServer {
     }
 
     private func metrics(_ call: Call) async throws -> MetricsText {
-        try call.account.checkKeepsBooks()
+        try call.account.checkSeesAllCosts()
         return MetricsText(text: service.costMetrics.text)
     }
 

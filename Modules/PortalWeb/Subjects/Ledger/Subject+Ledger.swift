@@ -7,12 +7,22 @@ extension Subject {
     static let ledger = Subject(
         routes: \.ledgerRoutes,
         pages: \.ledgerPages,
+        contents: [Links.self],
         jobs: [.bookkeeping],
         indexedMembers: ["endsOn", "month", "tenant"])
 }
 
 extension PagePath {
     static let prices = PagePath("prices")
+    static let value = PagePath("costs", "value")
+    static let trialBalance = PagePath("costs", "trial-balance")
+    static let priceBook = PagePath("admin", "prices")
+    static let priceRemoval = PagePath("admin", "prices", "remove")
+    static let books = PagePath("admin", "prices", "billing")
+    static let plan = PagePath("admin", "prices", "plan")
+    static let planRemoval = PagePath("admin", "prices", "plan", "remove")
+    static func plan(of team: String) -> PagePath { PagePath("teams", team, "plan") }
+    static func correction(of team: String) -> PagePath { PagePath("teams", team, "correction") }
     static func statement(of team: String, in month: String) -> PagePath {
         PagePath("teams", team, "statements", month)
     }

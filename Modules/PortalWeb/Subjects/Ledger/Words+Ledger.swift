@@ -15,15 +15,6 @@ extension Currency {
 
 extension Meter {
     var words: String { title.replacing("tenant", with: "team") }
-
-    func words(_ quantity: Int64) -> String {
-        switch self {
-        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: Words.size(quantity)
-        case .requests: Words.grouped(quantity)
-        case .storage: quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
-        case .partitions: quantity < 3_600 ? "under 1 hour" : Words.count(quantity / 3_600, "hour")
-        }
-    }
 }
 
 extension PricingUnit {
@@ -36,9 +27,34 @@ extension PricingUnit {
         case .partitionHour: "partition and hour"
         }
     }
+
+    /// Follows a quantity.
+    var plural: String {
+        switch self {
+        case .gibibyte: "GiB"
+        case .millionRequests: "million"
+        case .gibibyteHour: "GiB-hours"
+        case .gibibyteMonth: "GiB-months"
+        case .partitionHour: "hours"
+        }
+    }
+}
+
+extension Rate {
+    func price(of tier: Tier, in currency: Currency) -> String {
+        "\(meter == .reuse ? "−" : "")\(tier.price) \(currency)"
+    }
+}
+
+extension Words {
+    /// `42 %`; a dash if there is no whole.
+    static func share(_ part: Int64, of whole: Int64) -> String {
+        whole > 0 ? "\(Int((100 * Double(part) / Double(whole)).rounded())) %" : "–"
+    }
 }
 
 extension BillingMode {
+    var title: String { self == .showback ? "Showback" : "Chargeback" }
     var meaning: String { self == .showback ? "for information, not charged" : "charged to the cost centre" }
 }
 

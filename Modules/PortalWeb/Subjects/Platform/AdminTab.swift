@@ -20,7 +20,7 @@ enum AdminTab: String, CaseIterable, Sendable {
         case .accounts: .accounts
         case .policies: PagePath("admin", "policies")
         case .accessRules: PagePath("admin", "access-rules")
-        case .prices: .prices
+        case .prices: .priceBook
         case .costCentres: PagePath("admin", "cost-centres")
         case .audit: PagePath("admin", "audit")
         }

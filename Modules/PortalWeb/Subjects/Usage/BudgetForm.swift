@@ -41,7 +41,7 @@ extension PortalPages {
             .text("warningPercent", "Warn at this percentage of it", values, help: "Empty: at 80 %."),
             .text(
                 "rate", "Once it is exceeded, slow the team to this many MB a second", values,
-                help: "Its programs then wait longer, and lose nothing. Empty: the team is only told."),
+                help: "Its applications then wait longer, and lose nothing. Empty: the team is only told."),
         ]
         return FormView(
             heading: "Budget of \(team)", intro: "The team is told when it nears its budget, and when it exceeds it.",

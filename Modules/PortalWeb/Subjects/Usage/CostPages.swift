@@ -14,7 +14,7 @@ extension PortalPages {
 
     var costPages: [PageRoute] {
         [
-            .get(.costs) { try await $0.account.isPlatformAdmin ? showAllStatements($0) : showOwnTeams($0) },
+            .get(.costs) { try await $0.account.seesAllCosts ? showAllCosts($0) : showOwnTeams($0) },
             .get(.costs(of: ":team"), showCosts),
             .get(.budget(of: ":team"), showBudgetForm),
             .post(.budget(of: ":team"), setBudget),
@@ -47,7 +47,9 @@ extension PortalPages {
     static let whoPays = "A team pays for what its applications write and read, and for what its topics keep."
 
     @Sendable private func showCosts(_ visit: Visit) async throws -> PageAnswer {
-        let (team, account) = (try await service.tenant(try visit.part("team"), for: visit.account), visit.account)
+        let account = visit.account
+        let team = try await service.tenant(try visit.part("team"), showingCostsTo: account)
+        let role = try await service.role(of: account, in: team.name)
         let days = Day(.now).advanced(by: 1 - Self.chartDayCount)...Day(.now)
         async let quota = quotaPanel(of: team)
         let status = try await service.budget(of: team.name, for: account)
@@ -57,11 +59,12 @@ extension PortalPages {
 
         var report = ReportView(
             heading: "Costs of \(team.name)", intro: Self.whoPays,
-            links: [
-                PageLink("Statement", status.bill.href), PageLink("Idle things", .idle(of: team.name)),
-                PageLink("Prices", .prices), PageLink("The team", .team(team.name)),
-            ], warnings: team.warnings + usage.warnings, facts: status.facts, hasColumns: true)
-        if try await service.role(of: account, in: team.name) == .admin {
+            links: [PageLink("Statement", status.bill.href), PageLink("Prices", .prices)],
+            warnings: team.warnings + usage.warnings, facts: status.facts, hasColumns: true)
+        if role != nil {
+            report.links += [PageLink("Idle things", .idle(of: team.name)), PageLink("The team", .team(team.name))]
+        }
+        if role == .admin {
             let label = status.terms == nil ? "Set a budget" : "Change the budget"
             report.buttons = [PageLink(label, .budget(of: team.name))]
         }
@@ -69,8 +72,8 @@ extension PortalPages {
             report.panels = [
                 Panel(
                     title: "Nothing was used in the last \(days.count) days",
-                    text: "Make a topic and send an event. Within a minute or two, this page shows cost and traffic "
-                        + "by day, and which topics cause them.", link: PageLink("Send the first event", .start))
+                    text: "Make a topic and send a record. Within a minute or two, this page shows cost and traffic "
+                        + "by day, and which topics cause them.", link: PageLink("Send the first record", .start))
             ]
         } else {
             report.panels = [
@@ -167,7 +170,7 @@ extension Tenant {
         guard let slowedTo else { return [] }
         return [
             "The budget is exceeded, so the team is slowed to \(Words.size(slowedTo)) a second until the budget is "
-                + "raised or the month ends. No event is lost."
+                + "raised or the month ends. No record is lost."
         ]
     }
 }

@@ -13,17 +13,25 @@ extension APIServer {
     var usageRoutes: [Route] {
         [
             Route(
-                .get, "tenants/{tenant}/usage", "What a tenant used, by topic and application", .viewer,
-                query: [.firstDay, .lastDay, .usageSplit, .usageScope, .cursor], use: usage),
+                .get, "tenants/{tenant}/usage", "What a tenant used, by topic and application", .costViewer,
+                query: [.firstDay, .lastDay, .usageSplit, .usageScope, .cursor], use: usage
+            ).offered(on: .costs(of: ":team"), by: "usage"),
             Route(
                 .get, "tenants/{tenant}/costs", "A tenant's cost by day, and the topics whose cost changed most",
-                .viewer, query: [.firstDay, .lastDay], use: costs),
+                .costViewer, query: [.firstDay, .lastDay], use: costs
+            ).offered(on: .costs(of: ":team"), by: "usage"),
             Route(
                 .get, "topics/{topic}/costs", "What a topic costs in a month, and which applications it serves",
-                .viewer, query: [.month, .environment], use: topicCosts),
-            Route(.get, "tenants/{tenant}/budget", "A tenant's budget, cost and forecast", .viewer, use: budget),
-            Route(.put, "tenants/{tenant}/budget", "Set what a tenant may spend in a month", .admin, use: setBudget),
-            Route(.delete, "tenants/{tenant}/budget", "Remove a tenant's budget", .admin, use: removeBudget),
+                .costViewer, query: [.month, .environment], use: topicCosts
+            ).offered(
+                on: .topic(":topic"),
+                gap: "The tool shows the cost of topics in a statement: statement show --by topic."),
+            Route(.get, "tenants/{tenant}/budget", "A tenant's budget, cost and forecast", .costViewer, use: budget)
+                .offered(on: .costs(of: ":team"), by: "budget show"),
+            Route(.put, "tenants/{tenant}/budget", "Set what a tenant may spend in a month", .admin, use: setBudget)
+                .offered(on: .budget(of: ":team"), by: "budget set"),
+            Route(.delete, "tenants/{tenant}/budget", "Remove a tenant's budget", .admin, use: removeBudget)
+                .offered(on: .budget(of: ":team"), by: "budget remove"),
         ]
     }
 

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Ledger
+import PortalAPI
+import Text
+import Usage
+
+struct StatementOutlook: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "outlook", abstract: "Shows the forecasts and budgets of all tenants, and their reuse.",
+        discussion: """
+            EXAMPLES:
+              myelin statement outlook
+            """)
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let outlook: Verbatim<OutlookView> = try await portal.call(PortalCall(.get, "outlook"))
+        try context.show(outlook, as: outputOptions.output)
+    }
+}
+
+extension OutlookView: Tabular, Priced {
+    func lines(on terminal: Terminal) -> [String] {
+        var facts = Facts()
+        facts.add("month", "\(month)")
+        facts.add("forecast", Cell(money.text(forecast), .bold))
+        facts.add("tenants with traffic", "\(value.activeTenants) of \(value.tenants)")
+        facts.add("links between tenants", "\(value.links)")
+        facts.add("read by other tenants", "\(Units.bytes(value.bytesReused)) of \(Units.bytes(value.bytesRead))")
+        facts.add("objectives met", "\(value.objectivesMet) of \(value.objectives)")
+        let table = Table(
+            [.text("TENANT"), .number("SO FAR"), .number("FORECAST"), .number("BUDGET")],
+            tenants.map { [Cell($0.tenant), cell($0.spent), cell($0.forecast), $0.budget.map { cell($0) } ?? "-"] })
+        return .sections(facts.lines(on: terminal), table.section(on: terminal))
+    }
+}

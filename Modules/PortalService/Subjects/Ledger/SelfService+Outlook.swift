@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Ledger
+internal import Primitives
+internal import Synchronization
+internal import Tables
+package import Tenancy
+internal import Usage
+
+/// The usage of the running month, kept by day so that a round reads two days and not all of them.
+struct RunningUsage {
+    private(set) var days: [Day: DayUsage] = [:]
+    private var roundCount = 0
+
+    var readings: [String: Readings] {
+        days.values.reduce(into: [:]) { sums, day in
+            for (payer, readings) in day.readings { sums[payer, default: Readings()] += readings }
+        }
+    }
+
+    /// Reads today, the days that are not known yet, and one earlier day in turn. That brings in late reports and
+    /// topics that have changed their owner.
+    mutating func update(on today: Day, read: (Day) async throws -> DayUsage) async throws {
+        let known = today.month.days.lowerBound...today
+        let turn = known.lowerBound.advanced(by: roundCount % known.count)
+        roundCount += 1
+        days = days.filter { known.contains($0.key) }
+        if days[today] == nil { days[today.advanced(by: -1)] = nil }
+        for day in known where day == today || day == turn || days[day] == nil { days[day] = try await read(day) }
+    }
+}
+
+extension SelfService {
+    /// From memory, and so up to five minutes old on a large platform.
+    package func outlook(for account: Account) async throws -> Outlook {
+        try account.checkSeesAllCosts()
+        if let known = costMetrics.outlook.withLock({ $0 }), known.month == .current { return known }
+        // The worker has not finished its first round of this month.
+        var usage = RunningUsage()
+        return try await renewOutlook(&usage).outlook
+    }
+
+    /// - Returns: Also the bill and the budget of each tenant, and the bill of the unallocated usage.
+    func renewOutlook(_ usage: inout RunningUsage) async throws -> (outlook: Outlook, costs: [(Bill, Budget?)]) {
+        let now = Timestamp.now
+        try await usage.update(on: Day(now)) { DayUsage(try await summedFlows(in: $0...$0)) }
+        let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
+        let (outlook, costs) = try await store.read { rows in
+            let tenants = Set(try rows.rows.ids(Tenant.kind))
+            let present = tenants.union([TenantFlow.unallocated])
+            let costs = try present.union(readings.keys).sorted().map { name in
+                (try rows.bill(of: name, for: readings[name] ?? Readings(), under: tariff), try rows.budget(of: name))
+            }
+            var outlook = Outlook(costs.map(\.0), of: days, under: tariff, at: now)
+            outlook.tenantCount = tenants.count
+            for (bill, budget) in costs where !bill.isEmpty || budget != nil {
+                outlook.forecasts.append(
+                    Outlook.Forecast(bill, amount: try rows.forecast(of: bill, at: now), budget: budget?.terms))
+            }
+            for objectives in try rows.page(TopicObjectives.self, atMost: .max) { outlook.count(objectives) }
+            return (outlook, costs.filter { present.contains($0.0.tenant) })
+        }
+        costMetrics.outlook.withLock { $0 = outlook }
+        return (outlook, costs)
+    }
+}

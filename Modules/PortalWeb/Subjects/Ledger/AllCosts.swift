@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import PortalService
+internal import Tenancy
+internal import Usage
+
+/// The bills of all teams in one month, as the parts of a page.
+struct AllCosts {
+    private let bills: [Bill]
+    private let tariff: Tariff
+    /// Nil unless the month is the running one.
+    private let outlook: Outlook?
+    private let forecasts: [String: Outlook.Forecast]
+    private let sum: Int64
+
+    init(_ monthly: Monthly<[Bill]>, _ outlook: Outlook?) {
+        (bills, tariff, self.outlook) = (monthly.value.withUnifiedCostCentres, monthly.tariff, outlook)
+        forecasts = Dictionary((outlook?.forecasts ?? []).map { ($0.tenant, $0) }) { $1 }
+        sum = bills.reduce(0) { $0 + $1.sum }
+    }
+
+    var tiles: Tiles {
+        var facts = [
+            Fact(fact: outlook == nil ? "Sum" : "This month so far", figure: money(sum), meaning: tariff.mode.meaning)
+        ]
+        if let outlook {
+            let budgets = outlook.forecasts.filter { $0.budget != nil }
+            let overCount = budgets.count(where: \.isOverBudget)
+            facts += [
+                Fact(fact: "Forecast", figure: money(outlook.forecast), meaning: "if the month goes on like this"),
+                Fact(
+                    fact: "Heading over budget",
+                    figure: budgets.isEmpty ? "No budgets" : "\(overCount) of \(budgets.count)",
+                    meaning: budgets.isEmpty ? "each team can set its own" : "teams that have a budget",
+                    isWarning: overCount > 0),
+            ]
+        }
+        let assigned = bills.filter { !$0.costCentre.isEmpty }.reduce(0) { $0 + $1.sum }
+        facts.append(Fact(fact: "Allocated", figure: Words.share(assigned, of: sum), meaning: "has a cost centre"))
+        return Tiles(facts)
+    }
+
+    var chart: Panel? {
+        outlook.map { Panel("Cost by day", $0.days, [.init("Cost", $0.amounts)], words: money) }
+    }
+
+    var centres: Panel {
+        let rows = bills.shares(\.sum, by: \.costCentre).map { share -> [TableView.Cell] in
+            let teams = PagePath.costs.with("month", tariff.month).with("search", Self.name(ofCentre: share.name))
+            return [
+                .init(Self.name(ofCentre: share.name), href: teams), .init(money(share.amount)),
+                .init(Words.share(share.amount, of: sum)),
+            ]
+        }
+        return Panel(
+            title: "By cost centre",
+            table: TableView(["Cost centre", "Amount", "Share"], rows: rows, sum: ["Sum", money(sum), ""]))
+    }
+
+    func teams(_ visit: Visit) -> Panel {
+        let query = ListQuery(visit, sortedBy: "-amount")
+        let search = CostCentre.id(of: visit.values["search"])
+        var found = bills.filter { bill in
+            search.isEmpty || bill.payerName.contains(search)
+                || Self.name(ofCentre: bill.costCentre).lowercased() == search
+        }
+        switch query.sortKey {
+        case "team": break
+        case "forecast": found.sort { forecasts[$0.tenant]?.amount ?? 0 < forecasts[$1.tenant]?.amount ?? 0 }
+        default: found.sort { $0.sum < $1.sum }
+        }
+        var columns: [TableView.Column] = [.text("Team", sortKey: "team"), .figure("Amount", sortKey: "amount")]
+        if outlook != nil { columns += [.figure("Forecast", sortKey: "forecast"), .figure("Budget")] }
+        let list = ListView(
+            query, columns: columns, rows: query.page(of: query.isDescending ? found.reversed() : found).map(row),
+            total: found.count, filters: [.text("search", "Team or cost centre", visit.values)],
+            empty: "No team has such a name or cost centre.")
+        return Panel("By team", [list])
+    }
+
+    /// Cells beyond the table's columns are left out.
+    private func row(_ bill: Bill) -> [TableView.Cell] {
+        let forecast = forecasts[bill.tenant]
+        var budget = TableView.Cell("–")
+        if let terms = forecast?.budget {
+            let isExceeded = terms.level(at: bill.sum) == .exceeded
+            budget = .init(
+                money(terms.amount), note: isExceeded ? "exceeded" : "\(Words.share(bill.sum, of: terms.amount)) used",
+                isWarning: isExceeded)
+        }
+        return [
+            .init(bill.payerName, note: Self.name(ofCentre: bill.costCentre), href: bill.href), .init(money(bill.sum)),
+            .init(forecast.map { money($0.amount) } ?? "–", isWarning: forecast?.isOverBudget == true), budget,
+        ]
+    }
+
+    private func money(_ amount: Int64) -> String { tariff.currency.words(amount) }
+
+    private static func name(ofCentre name: String) -> String { name.isEmpty ? "No cost centre" : name }
+}
+
+extension [Bill] {
+    /// The bills with one spelling of each cost centre, so that `CC-100` and `cc-100` are summed as one.
+    var withUnifiedCostCentres: [Bill] {
+        let spelling = CostCentre.spelling(among: map(\.costCentre))
+        return map { bill in
+            var bill = bill
+            bill.costCentre = spelling(bill.costCentre)
+            return bill
+        }
+    }
+}
+
+extension Outlook.Forecast {
+    fileprivate var isOverBudget: Bool { amount > budget?.amount ?? .max }
+}

@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import PortalService
+internal import Tenancy
+internal import Usage
+
+// What all teams cost, and what the organisation gets for it. For platform administrators and cost viewers.
+extension PortalPages {
+    func showAllCosts(_ visit: Visit) async throws -> PageAnswer {
+        let month = try visit.month()
+        let monthly = try await service.bills(in: month, for: visit.account)
+        let outlook = month == .current ? try await service.outlook(for: visit.account) : nil
+        let costs = AllCosts(monthly, outlook)
+        var head = try await head(of: .costs, monthly, visit)
+        head.buttons = Self.downloads("statements/\(month)")
+        let details: [(any PageContent)?] =
+            monthly.value.isEmpty
+            ? [Panel(title: "No team has used anything in this month", text: Self.whoPays)]
+            : [Stack([costs.centres, costs.chart], as: outlook == nil ? .stack : .columns), costs.teams(visit)]
+        let warnings = monthly.warnings.map { Callout($0, .warning) }
+        return .page(PageView(head, at: .costs, warnings + [costs.tiles] + details))
+    }
+
+    @Sendable func showTrialBalance(_ visit: Visit) async throws -> PageAnswer {
+        let monthly = try await service.bills(in: try visit.month(), for: visit.account)
+        let (accounts, money) = (monthly.value.flatMap(\.entries).trialBalance, monthly.tariff.currency.words)
+        let rows = accounts.map { [TableView.Cell($0.account), .init(money($0.debit)), .init(money($0.credit))] }
+        let sums = [accounts.reduce(0) { $0 + $1.debit }, accounts.reduce(0) { $0 + $1.credit }]
+        let panel = Panel(
+            title: "Balance of each account",
+            text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
+            table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Sum"] + sums.map(money)))
+        let warnings = monthly.warnings.map { Callout($0, .warning) }
+        return .page(PageView(try await head(of: .trialBalance, monthly, visit), at: .costs, warnings + [panel]))
+    }
+
+    @Sendable func showValue(_ visit: Visit) async throws -> PageAnswer {
+        let outlook = try await service.outlook(for: visit.account)
+        let head = PageHead(
+            heading: "Costs of all teams, \(Words.month(outlook.month))",
+            intro: "What the organisation has had from the platform in this month. All of it is observed.",
+            tabs: Self.tabs(at: .value, in: .current))
+        let rows = outlook.suppliers.map {
+            [
+                TableView.Cell($0.tenant, href: .costs(of: $0.tenant)), .init("\($0.readerCount)"),
+                .init(Words.size($0.byteCount)),
+            ]
+        }
+        let suppliers = Panel(
+            title: "Whose data is reused",
+            text: rows.isEmpty
+                ? "No team has read another team’s topic in this month."
+                : "Each reader is a team that did not have to collect this data itself.",
+            table: TableView(["Team", "Teams that read it", "Data read"], rows: rows))
+        return .page(PageView(head, at: .costs, [outlook.valueTiles, suppliers]))
+    }
+
+    private func head(of tab: PagePath, _ monthly: Monthly<[Bill]>, _ visit: Visit) async throws -> PageHead {
+        let (month, first) = (monthly.tariff.month, try await service.priceBook().books.firstMonth)
+        var links = [month.advanced(by: -1), month.advanced(by: 1)].filter { first <= $0 && $0 <= .current }
+            .map { PageLink(Words.month($0), tab.with("month", $0)) }
+        if visit.account.isPlatformAdmin { links.append(PageLink("Idle things", .idle)) }
+        return PageHead(
+            heading: "Costs of all teams, \(Words.month(month))", intro: monthly.tariff.explanation,
+            below: Links(links + [PageLink("Prices", .prices)]).html, tabs: Self.tabs(at: tab, in: month))
+    }
+
+    private static func tabs(at current: PagePath, in month: Month) -> [PageLink] {
+        let other = month == .current ? nil : month
+        return [
+            PageLink("Teams and cost centres", .costs.with("month", other), isCurrent: current == .costs),
+            PageLink("Value", .value, isCurrent: current == .value),
+            PageLink("Trial balance", .trialBalance.with("month", other), isCurrent: current == .trialBalance),
+        ]
+    }
+}
+
+extension Visit {
+    fileprivate func month() throws -> Month { try values.filled("month").map(Month.read) ?? .current }
+}
+
+extension Outlook {
+    fileprivate var valueTiles: Tiles {
+        let missed = objectiveCount - metObjectiveCount
+        return Tiles([
+            Fact(
+                fact: "Teams with traffic", figure: "\(activeTenantCount) of \(tenantCount)",
+                meaning: "have written, read or been read"),
+            Fact(fact: "Links between teams", figure: "\(linkCount)", meaning: "one team reads another’s topics"),
+            Fact(
+                fact: "Reuse", figure: Words.share(reusedByteCount, of: readByteCount),
+                meaning: "of all data read went to other teams"),
+            Fact(
+                fact: "Objectives met",
+                figure: objectiveCount == 0 ? "None set" : "\(metObjectiveCount) of \(objectiveCount)",
+                meaning: "for completeness and freshness", isWarning: missed > 0),
+        ])
+    }
+}

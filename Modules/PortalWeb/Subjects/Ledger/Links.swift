@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A row of links to related pages.
+struct Links: PageContent {
+    static let template = Template("related", PackageResources.related_mustache)
+    static var examples: [Links] { [Links([PageLink("Costs", .costs, isCurrent: true), PageLink("Prices", .prices)])] }
+
+    let links: [PageLink]
+
+    init(_ links: [PageLink]) { self.links = links }
+}
