@@ -129,7 +129,7 @@ let modules: [Target] = [
         "Transport", .unchecked,
         ["COpenSSL", "Primitives", "Text", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
-    module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Transport"]),
+    module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
@@ -237,8 +237,8 @@ let modules: [Target] = [
     module(
         "Portal", .off,
         [
-            "Primitives", "Tenancy", "Settings", "Transport", "HTTPRouting", "Tables", "PortalService", "PortalWeb",
-            "Logging",
+            "Primitives", "Tenancy", "Settings", "Transport", "HTTPRouting", "HTTPCalls", "Tables", "PortalService",
+            "PortalWeb", "Logging",
         ]),
 ]
 

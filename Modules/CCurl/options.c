@@ -43,6 +43,11 @@ static size_t write_body(char *bytes, size_t one, size_t count, void *data) {
     return callbacks->take_body(callbacks->owner, bytes, one * count) ? one * count : CURL_WRITEFUNC_ERROR;
 }
 
+static size_t read_upload(char *buffer, size_t one, size_t count, void *data) {
+    myelin_curl_callbacks *callbacks = data;
+    return callbacks->give_upload(callbacks->owner, buffer, one * count);
+}
+
 CURLcode myelin_curl_set_callbacks(CURL *handle, myelin_curl_callbacks *callbacks) {
     CURLcode code = curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_OPENSOCKETDATA, callbacks);
@@ -52,6 +57,8 @@ CURLcode myelin_curl_set_callbacks(CURL *handle, myelin_curl_callbacks *callback
     if (!code) code = curl_easy_setopt(handle, CURLOPT_HEADERDATA, callbacks);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_WRITEFUNCTION, write_body);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_WRITEDATA, callbacks);
+    if (!code) code = curl_easy_setopt(handle, CURLOPT_READFUNCTION, read_upload);
+    if (!code) code = curl_easy_setopt(handle, CURLOPT_READDATA, callbacks);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_PRIVATE, callbacks->owner);
     return code;
 }

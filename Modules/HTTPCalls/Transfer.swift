@@ -27,6 +27,8 @@ internal import Transport
     let isCancelled = Atomic(false)
     /// If not, a transfer has succeeded once its final status has arrived.
     var needsBody = true
+    /// Finds the cause of a failed transfer in the server's header lines, where the protocol puts it there.
+    var refusal: ([String]) -> (any Error)? = { _ in nil }
     private let milliseconds: Int64
     private let bodyByteCountMax: Int
     private let allows: (@Sendable (_ address: String) -> Bool)?
@@ -36,6 +38,7 @@ internal import Transport
     private let errorText = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private var lists: [UnsafeMutablePointer<curl_slist>?] = unsafe []
 
+    private var upload: ArraySlice<UInt8> = []
     private var answer = Answer()
     private var headerByteCount = 0
     /// Whether `allows` has accepted one of the addresses that libcurl has tried; nil before the first.
@@ -105,6 +108,11 @@ internal import Transport
         unsafe expect(myelin_curl_set_pointer(handle, CURLOPT_COPYPOSTFIELDS, body.isEmpty ? [0] : body))
     }
 
+    func setUpload(_ bytes: [UInt8]) {
+        set(CURLOPT_UPLOAD, 1)
+        upload = bytes[...]
+    }
+
     private func expect(_ code: CURLcode) {
         precondition(code == CURLE_OK, "libcurl refuses an option with code \(code.rawValue)")
     }
@@ -118,7 +126,8 @@ internal import Transport
                 may_connect: { unsafe Transfer.at($0).mayConnect(to: String(cString: $1)) },
                 may_send: { unsafe Transfer.at($0).maySend(to: String(cString: $1)) },
                 take_header: { unsafe Transfer.at($0).take(header: UnsafeRawBufferPointer(start: $1, count: $2)) },
-                take_body: { unsafe Transfer.at($0).take(body: UnsafeRawBufferPointer(start: $1, count: $2)) }))
+                take_body: { unsafe Transfer.at($0).take(body: UnsafeRawBufferPointer(start: $1, count: $2)) },
+                give_upload: { unsafe Transfer.at($0).fill(UnsafeMutableRawBufferPointer(start: $1, count: $2)) }))
         unsafe expect(myelin_curl_set_callbacks(handle, callbacks))
     }
 
@@ -161,6 +170,13 @@ internal import Transport
         return true
     }
 
+    private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
+        let part = upload.prefix(buffer.count)
+        unsafe buffer.copyBytes(from: part)
+        upload.removeFirst(part.count)
+        return part.count
+    }
+
     // MARK: The end
 
     /// The answer of a transfer that libcurl has ended with `code`.
@@ -170,6 +186,7 @@ internal import Transport
         if let fault { throw fault }
         let text = unsafe String(cString: errorText.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(errorText))
         if let fault = tlsFault(code, text) { throw fault }
+        if code != CURLE_OK, let refusal = refusal(answer.headerLines) { throw refusal }
         switch code {
         case CURLE_OK: return answer
         case CURLE_COULDNT_CONNECT where hasAllowedAddress == false: throw HTTPClientFault.forbiddenAddress

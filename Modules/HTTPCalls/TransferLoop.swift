@@ -4,16 +4,16 @@ internal import CCurl
 internal import Glibc
 internal import Synchronization
 
-/// Runs all transfers of the process on one thread, with one multi handle that keeps their connections for reuse.
+/// Runs transfers on one thread, with one multi handle that keeps their connections for reuse.
 ///
 /// The first transfer starts the thread. After a while without transfers, the thread closes the connections and ends.
 final class TransferLoop: Sendable {
-    static let shared = TransferLoop()
+    /// Runs all HTTP requests of the process.
+    static let shared = TransferLoop(idleMilliseconds: 30_000)
 
     /// Each transfer holds a socket and its answer. Further transfers are refused with `HTTPClientFault.busy`.
     private static let transferCountMax = 256
     private static let idleConnectionCountMax = 32
-    private static let idleMilliseconds: Int32 = 30_000
 
     private struct Job {
         let transfer: Transfer
@@ -30,6 +30,9 @@ final class TransferLoop: Sendable {
     }
 
     private let state = Mutex(State())
+    private let idleMilliseconds: Int32
+
+    init(idleMilliseconds: Int32) { self.idleMilliseconds = idleMilliseconds }
 
     /// Runs `transfer` to its end. The caller must not use it afterwards.
     func run(_ transfer: Transfer) async throws -> Transfer.Answer {
@@ -47,7 +50,7 @@ final class TransferLoop: Sendable {
                 return job.caller.resume(throwing: HTTPClientFault.busy(requestCountMax: Self.transferCountMax))
             }
             if state.multi == nil {
-                let status = Self.startThread()
+                let status = startThread()
                 guard status == 0 else {
                     let reason = "no thread can be started: \(unsafe String(cString: strerror(status)))"
                     return job.caller.resume(throwing: ConnectFault(server: job.transfer.server, reason: reason))
@@ -61,15 +64,18 @@ final class TransferLoop: Sendable {
     }
 
     /// - Returns: 0, or an `errno`.
-    private static func startThread() -> Int32 {
+    private func startThread() -> Int32 {
         var thread = pthread_t()
+        // Proof: the thread takes this reference over. If there is no thread, it is released below.
+        let loop = unsafe Unmanaged.passRetained(self)
         let status = unsafe pthread_create(
             &thread, nil,
-            { _ in
-                TransferLoop.shared.serve()
+            { loop in
+                guard let loop = unsafe loop else { preconditionFailure("a thread without its loop") }
+                unsafe Unmanaged<TransferLoop>.fromOpaque(loop).takeRetainedValue().serve()
                 return nil
-            }, nil)
-        if status == 0 { pthread_detach(thread) }
+            }, loop.toOpaque())
+        if status == 0 { pthread_detach(thread) } else { unsafe loop.release() }
         return status
     }
 
@@ -79,8 +85,7 @@ final class TransferLoop: Sendable {
         guard let multi = state.withLock({ $0.multi }) else { preconditionFailure("the thread has no multi handle") }
         var running: [Job] = []
         var busyAt = ContinuousClock.now
-        while let arrived = takeArrived(orEnd: running.isEmpty && busyAt + .milliseconds(Self.idleMilliseconds) <= .now)
-        {
+        while let arrived = takeArrived(orEnd: running.isEmpty && busyAt + .milliseconds(idleMilliseconds) <= .now) {
             for job in arrived { multi.add(job.transfer) }
             running += arrived
             if !running.isEmpty { busyAt = .now }
@@ -95,7 +100,7 @@ final class TransferLoop: Sendable {
                 }
                 finish(running.remove(at: index), Result { try transfer.answer(after: code) }, in: multi)
             }
-            multi.wait(atMostMilliseconds: Self.idleMilliseconds)
+            multi.wait(atMostMilliseconds: running.isEmpty ? idleMilliseconds : .max)
         }
     }
 

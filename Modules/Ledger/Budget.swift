@@ -43,9 +43,11 @@ public struct Budget: Row {
     /// The month of `level` and `noticed`.
     var month: Month
     var level = Level.within
-    /// The highest level that the tenant has been told of. A cost that swings around a threshold is reported once.
+    /// The highest level that the tenant has been told of. A cost that swings around a threshold is delivered once.
     var noticed = Level.within
     public var id: String { tenant }
+
+    fileprivate static func noticeKey(of tenant: String) -> String { "budget/\(tenant)" }
 
     /// Whether `Draft.reviewBudget` would change something.
     public func needsReview(after bill: Bill) -> Bool {
@@ -84,6 +86,7 @@ extension Draft {
         let tenant = try tenant(bill.tenant, for: account, as: .admin)
         guard let terms else {
             if let budget = try find(Budget.self, tenant.name) { delete(budget) }
+            try endNotices(Budget.noticeKey(of: tenant.name))
             return try slow(tenant.name, toBytesPerSecond: nil)
         }
         try terms.amount.check(isAmountFrom: 1, field: "amount")
@@ -97,6 +100,7 @@ extension Draft {
         }
         // A pipeline that sets the same budget on every run must not cause the same notice each time.
         if try budget(of: tenant.name)?.terms != terms {
+            try endNotices(Budget.noticeKey(of: tenant.name))
             put(
                 Budget(
                     tenant: tenant.name, terms: terms, setBy: account.email, setAt: max(now, tenant.createdAt),
@@ -105,7 +109,7 @@ extension Draft {
         try reviewBudget(after: bill)
     }
 
-    /// Sends the notice that is due, and slows the tenant or lets it go. Repeating a call changes nothing.
+    /// Raises or ends the budget's notice, and slows the tenant or lets it go. Repeating a call changes nothing.
     ///
     /// - Parameter bill: The tenant's bill of the running month.
     public mutating func reviewBudget(after bill: Bill) throws {
@@ -117,15 +121,16 @@ extension Draft {
         let noticed = budget.month == bill.month ? budget.noticed : .within
         (budget.month, budget.level, budget.noticed) = (bill.month, level, max(level, noticed))
         put(budget)
-        guard level > noticed else { return }
+        guard level != .within else { return try endNotices(Budget.noticeKey(of: bill.tenant)) }
         let (money, forecast) = (bill.currency.text, try forecast(of: bill, at: now))
         let text =
             "Tenant '\(bill.tenant)' has spent \(money(bill.sum)) of its budget of \(money(budget.terms.amount)) for "
             + "\(bill.month). The forecast for the month is \(money(forecast))."
             + (rate.map { " It is slowed to \($0) bytes a second until the budget is raised or the month ends." } ?? "")
-        try send(
-            Notice(to: bill.tenant, text, path: "/teams/\(bill.tenant)"),
-            as: level == .exceeded ? .budgetExceeded : .budgetWarning,
-            id: "budget-\(bill.tenant)-\(bill.month)-\(level.rawValue)-\(budget.setAt.rawValue)")
+        let notice = Notice(
+            level == .exceeded ? .budgetExceeded : .budgetWarning, key: Budget.noticeKey(of: bill.tenant),
+            to: .team(bill.tenant), about: bill.tenant, text: text, path: "/teams/\(bill.tenant)",
+            occurrence: "budget-\(bill.tenant)-\(bill.month)-\(level.rawValue)-\(budget.setAt.rawValue)")
+        try raise(notice, delivering: level > noticed)
     }
 }

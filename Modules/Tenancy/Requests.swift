@@ -98,7 +98,7 @@ extension Draft {
             createdBy: account.email, createdAt: now)
         put(request)
         if try decides(request, account) { try approve(&request, by: account, reason: nil) }
-        if request.state == .open { try tell(owned.tenant, .requestOpened, about: request) }
+        if request.state == .open { try tellDeciders(of: request) }
         return request
     }
 
@@ -114,6 +114,7 @@ extension Draft {
             purpose: topic.description, createdBy: account.email, createdAt: now)
         put(request)
         if account.isPlatformAdmin { try approve(&request, by: account, reason: nil) }
+        if request.state == .open { try tellDeciders(of: request) }
         return request
     }
 
@@ -202,7 +203,7 @@ extension Draft {
         request.decidedAt = now
         request.reason = try reason.map { try text($0, "reason", countMax: 1_000, example: "", isOptional: true) }
         put(request)
-        if request.createdBy != account?.email { try tell(request.tenant, .requestSettled, about: request) }
+        try tellOutcome(of: request)
     }
 
     /// Ends an expired access and the request that it came from.

@@ -79,7 +79,7 @@ extension LedgerWorld {
     /// Writes some GiB and reviews the budget.
     ///
     /// - Returns: The events that were sent since the last call.
-    fileprivate mutating func spend(_ gibibytes: Int64) throws -> [Webhook.Event] {
+    fileprivate mutating func spend(_ gibibytes: Int64) throws -> [NoticeType] {
         use("pay.orders", as: "pay.app") { $0.written.byteCount = gibibytes << 30 }
         let bill = try bill(of: "pay")
         try decide { draft, _ in try draft.reviewBudget(after: bill) }

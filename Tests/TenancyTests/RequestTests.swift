@@ -113,11 +113,13 @@ struct RequestTests {
         // One portal at a time sends it, and after some attempts nobody does.
         var now: Int64 = 1_000
         for _ in 0..<WebhookMessage.attemptCountMax {
-            let claims = try (1...2).map { _ in try world.rows.decide(at: now) { try $0.claim(message.id) } != nil }
+            let claims = try (1...2).map { _ in
+                try world.rows.decide(at: now) { try $0.claim(WebhookMessage.self, message.id) } != nil
+            }
             #expect(claims == [true, false])
             now = try #require(try world.rows.find(WebhookMessage.self, message.id)).nextAttemptAt.rawValue
         }
-        let isGivenUp = try world.rows.decide(at: now) { try $0.claim(message.id) } == nil
+        let isGivenUp = try world.rows.decide(at: now) { try $0.claim(WebhookMessage.self, message.id) } == nil
         #expect(isGivenUp)
         #expect(try world.rows.find(WebhookMessage.self, message.id) == nil)
     }

@@ -29,6 +29,8 @@ typedef struct {
     bool (*may_send)(void *owner, const char *address);
     bool (*take_header)(void *owner, const char *line, size_t count);
     bool (*take_body)(void *owner, const char *bytes, size_t count);
+    /// Fills `buffer` with up to `count` further bytes of an upload, and returns their number; 0 at its end.
+    size_t (*give_upload)(void *owner, char *buffer, size_t count);
 } myelin_curl_callbacks;
 
 /// `callbacks` must outlive the transfer.

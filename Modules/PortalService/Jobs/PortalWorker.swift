@@ -9,7 +9,7 @@ package struct PortalWorker: Sendable {
     static let batchCount = 200
 
     let service: SelfService
-    let messenger: WebhookMessenger
+    let messenger: Messenger
     var store: TenancyStore { service.store }
     var provisioner: Provisioner { service.provisioner }
 
@@ -18,8 +18,11 @@ package struct PortalWorker: Sendable {
     ///   - address: Where people reach the portal, for links in messages.
     package init(service: SelfService, webhookHosts: [String], address: String) {
         self.service = service
-        messenger = WebhookMessenger(store: service.store, allowedHosts: webhookHosts, portal: address)
+        messenger = Messenger(webhookHosts: webhookHosts)
+        messenger.portal = address
     }
+
+    package init(service: SelfService, messenger: Messenger) { (self.service, self.messenger) = (service, messenger) }
 
     /// Works until the task is cancelled.
     package func run(_ jobs: [Job]) async {

@@ -30,7 +30,7 @@ extension Draft {
                 access.topicID = topic.topicID
                 (request.subject, request.decider) = (.access(access), topic.tenant)
                 put(request)
-                if isPassedOn, request.state == .open { try tell(topic.tenant, .requestOpened, about: request) }
+                if isPassedOn, request.state == .open { try tellDeciders(of: request) }
                 guard var grant = try find(TopicAccess.self, access.id), grant.request == request.id else { continue }
                 grant.topicID = topic.topicID
                 put(grant)

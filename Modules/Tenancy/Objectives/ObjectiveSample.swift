@@ -52,19 +52,29 @@ extension Draft {
         put(row)
     }
 
-    /// Sends a notice when the budget is used up, and another only after it has recovered in between.
+    /// Raises a notice when the budget is used up, and another only after it has recovered in between.
     private mutating func watch(
         _ budget: inout ErrorBudget, allowing allowed: Int64, _ name: String, _ target: Percentage,
         of topic: OwnedTopic, counting noun: String
     ) throws {
-        guard budget.bad > allowed else { return budget.usedUpAt = nil }
+        let key = topic.objectiveKey(name)
+        guard budget.bad > allowed else {
+            budget.usedUpAt = nil
+            return try endNotices(key)
+        }
         guard budget.usedUpAt == nil else { return }
         budget.usedUpAt = now
         let text =
             "Topic '\(topic.name)' has used up the error budget of its \(name) objective of \(target) %. "
             + "The number of \(noun) in \(ErrorBudget.dayCount) days is \(budget.bad), and may be \(allowed)."
-        try send(
-            Notice(to: topic.tenant, text, path: "/topics/\(topic.name)"), as: .objectiveMissed,
-            id: "\(name)-\(topic.id)-\(now)")
+        try raise(
+            Notice(
+                .objectiveMissed, key: key, to: .team(topic.tenant), about: topic.name, text: text,
+                path: "/topics/\(topic.name)", topic: Notice.Topic(topic), occurrence: "\(name)-\(topic.id)-\(now)"))
     }
+}
+
+extension OwnedTopic {
+    /// The key of the notice that the objective `completeness` or `freshness` is missed.
+    func objectiveKey(_ objective: String) -> String { "objective/\(id)/\(objective)" }
 }

@@ -96,6 +96,8 @@ extension Draft {
     ) throws -> TopicObjectives? {
         let topic = try ownedTopic(name, in: environment, for: account, as: .developer)
         let old = try objectives(of: topic)
+        if completeness == nil { try endNotices(topic.objectiveKey("completeness")) }
+        if freshness == nil { try endNotices(topic.objectiveKey("freshness")) }
         guard completeness != nil || freshness != nil else {
             if let old { delete(old) }
             return nil

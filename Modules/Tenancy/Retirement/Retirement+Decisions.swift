@@ -170,9 +170,7 @@ extension Draft {
         if !Retirement.Step.watched.contains(step) { retirement.startTime(at: now) }
         retirement.ask(for: .requested)
         put(retirement)
-        try send(
-            Notice(to: retirement.tenant, retirement.summary, path: "/topics/\(retirement.topic)"),
-            as: .retirementChanged, id: "\(retirement.id)-\(step.rawValue)-\(now.rawValue)")
+        try tell(about: retirement)
         return retirement
     }
 }

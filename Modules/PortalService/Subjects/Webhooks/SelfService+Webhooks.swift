@@ -18,7 +18,7 @@ extension SelfService {
             throw TenancyRefusal.invalid(
                 field: "url", "is not an address of a web server", validValue: "https://example.com/hooks")
         }
-        let (id, secret) = (Secret.random(count: 12), WebhookMessenger.makeSecret())
+        let (id, secret) = (Secret.random(count: 12), Messenger.makeWebhookSecret())
         return try await store.change {
             try $0.addWebhook(id: id, url: url, secret: secret, of: tenant, by: account)
         }

@@ -7,5 +7,5 @@ extension Subject {
     static let webhooks = Subject(
         routes: \.webhookRoutes,
         jobs: [.webhooks],
-        indexedMembers: ["nextAttemptAt", "tenant"])
+        indexedMembers: ["nextAttemptAt", "tenant", "webhook"])
 }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPCalls
+internal import PortalService
+internal import Settings
+internal import Transport
+
+extension MailSettings {
+    /// Nil if the settings name no mail server.
+    init?(_ settings: BrokerSettings) throws {
+        guard let name = settings[.portalMailServer] else { return nil }
+        let security = MailClient.Security(rawValue: settings[.portalMailSecurity].lowercased()) ?? .startTLS
+        let port = security == .startTLS ? 587 : security == .tls ? 465 : 25
+        guard !name.contains(where: "/@ ".contains), let server = NetworkAddress(parsing: name, portDefault: port)
+        else { throw MailSettingsError.invalidServer(name) }
+        guard let sender = settings[.portalMailSender].flatMap({ MailAddress(parsing: $0) }) else {
+            throw MailSettingsError.noSender
+        }
+        var client = MailClient(server: server, security: security)
+        client.tls = try settings[.portalMailTrust].map { try TLSContext(TLSSettings(trustPath: $0)) }
+        switch (settings[.portalMailUser], settings[.portalMailPassword]) {
+        case (nil, nil): break
+        case (let user?, let password?):
+            guard security != .plaintext || server.isLoopback else { throw MailSettingsError.loginWithoutTLS }
+            client.login = (user, password)
+        default: throw MailSettingsError.incompleteLogin
+        }
+        self.init(client: client, sender: sender)
+    }
+}
+
+private enum MailSettingsError: Error, CustomStringConvertible {
+    case invalidServer(String)
+    case noSender, incompleteLogin, loginWithoutTLS
+
+    var description: String {
+        switch self {
+        case .invalidServer(let name):
+            "myelin.portal.mail.server is '\(name)', but has to be a host or host:port, such as smtp.example.com:587"
+        case .noSender:
+            "myelin.portal.mail.server needs an address in myelin.portal.mail.from, such as portal@example.com"
+        case .incompleteLogin: "myelin.portal.mail.username and myelin.portal.mail.password have to be set together"
+        case .loginWithoutTLS:
+            "myelin.portal.mail.password would cross the network unencrypted: set myelin.portal.mail.security to starttls or tls"
+        }
+    }
+}

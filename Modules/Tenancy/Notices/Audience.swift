@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The people that a notice is for. Its members are looked up when the notice is read or mailed.
+public enum Audience: Hashable, Sendable {
+    /// A tenant's members, and its webhooks.
+    case team(String)
+    /// A tenant's administrators, and its webhooks.
+    case admins(of: String)
+    /// The platform's administrators.
+    case platform
+    /// One person, by email.
+    case account(String)
+    /// The other tenants that have access to the notice's topic, or have lately read or written it. A job finds them,
+    /// and gives each a copy of the notice.
+    case topicUsers
+
+    /// The tenant whose webhooks get the notice.
+    public var tenant: String? {
+        switch self {
+        case .team(let name), .admins(let name): name
+        case .platform, .account, .topicUsers: nil
+        }
+    }
+}
+
+extension Audience: RawRepresentable, Codable {
+    public var rawValue: String {
+        switch self {
+        case .team(let name): "team:\(name)"
+        case .admins(let name): "admins:\(name)"
+        case .platform: "platform"
+        case .account(let email): "account:\(email)"
+        case .topicUsers: "users"
+        }
+    }
+
+    public init?(rawValue: String) {
+        let kind = rawValue.prefix { $0 != ":" }
+        let name = String(rawValue.dropFirst(kind.count + 1))
+        switch kind {
+        case "team": self = .team(name)
+        case "admins": self = .admins(of: name)
+        case "platform": self = .platform
+        case "account": self = .account(name)
+        case "users": self = .topicUsers
+        default: return nil
+        }
+    }
+}
+
+extension Rows {
+    /// The audiences that an account is in. A platform administrator is only in those of its own tenants.
+    public func audiences(of account: Account) throws -> [Audience] {
+        var audiences: [Audience] = account.isPlatformAdmin ? [.platform] : []
+        audiences.append(.account(account.email))
+        for member in try all(Member.self, where: "account", is: account.email) {
+            audiences.append(.team(member.tenant))
+            if member.role == .admin { audiences.append(.admins(of: member.tenant)) }
+        }
+        return audiences
+    }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// What a notice is about. Webhooks and `GET notices` give the raw value as `type`.
+///
+/// It is not an enum, so that a portal can read the notices of a newer one during an upgrade.
+public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable {
+    public let rawValue: String
+
+    public init(rawValue: String) { self.rawValue = rawValue }
+
+    public static let requestOpened = Self(rawValue: "request.opened")
+    public static let requestSettled = Self(rawValue: "request.settled")
+    public static let budgetWarning = Self(rawValue: "budget.warning")
+    public static let budgetExceeded = Self(rawValue: "budget.exceeded")
+    public static let objectiveMissed = Self(rawValue: "objective.missed")
+    public static let retirementChanged = Self(rawValue: "retirement.changed")
+    public static let groupStalled = Self(rawValue: "group.stalled")
+    public static let schemaBreaking = Self(rawValue: "schema.breaking")
+    public static let clusterUnhealthy = Self(rawValue: "cluster.unhealthy")
+    public static let joinRequested = Self(rawValue: "join.requested")
+    /// What a test button sends.
+    public static let test = Self(rawValue: "test")
+
+    /// A few words for a heading.
+    public var headline: String {
+        switch self {
+        case .requestOpened: "Request to decide"
+        case .requestSettled: "Request settled"
+        case .budgetWarning: "Budget nearly spent"
+        case .budgetExceeded: "Budget exceeded"
+        case .objectiveMissed: "Objective missed"
+        case .retirementChanged: "Retirement"
+        case .groupStalled: "Consumer group stalled"
+        case .schemaBreaking: "Breaking schema"
+        case .clusterUnhealthy: "Cluster not healthy"
+        case .joinRequested: "Request to join"
+        case .test: "Test"
+        default: "Notice"
+        }
+    }
+
+    public func title(about name: String?) -> String { name.map { "\(headline): \($0)" } ?? headline }
+}

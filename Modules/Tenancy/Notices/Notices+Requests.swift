@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension Draft {
+    /// Tells those who decide an open request. Former deciders lose their notice.
+    mutating func tellDeciders(of request: ApprovalRequest) throws {
+        try endNotices(request.noticeKey)
+        let text = "\(request.createdBy) of team '\(request.tenant)' asks for \(request.wish): \(request.purpose)"
+        let deciders: Audience = request.decider.isEmpty ? .platform : .admins(of: request.decider)
+        try raise(request.notice(.requestOpened, to: deciders, text))
+    }
+
+    /// Ends the notice of a request's deciders, and tells the tenant that has asked, unless the author has settled it.
+    mutating func tellOutcome(of request: ApprovalRequest) throws {
+        try endNotices(request.noticeKey)
+        guard request.createdBy != request.decidedBy else { return }
+        var text = "The request for \(request.wish) "
+        text += request.state == .expired ? "has expired" : "was \(request.state.rawValue)"
+        if let decider = request.decidedBy { text += " by \(decider)" }
+        if let reason = request.reason, !reason.isEmpty { text += ": \(reason)" } else { text += "." }
+        try announce(request.notice(.requestSettled, to: .team(request.tenant), text))
+    }
+}
+
+extension ApprovalRequest {
+    /// The topic that the request is for.
+    public var topicName: String {
+        switch subject {
+        case .access(let access): access.topic
+        case .topic(let topic, _): topic.name
+        }
+    }
+
+    fileprivate var noticeKey: String { "request/\(id)" }
+
+    fileprivate var wish: String {
+        guard let access else { return "topic '\(topicName)' as an exception to the policies" }
+        return "\(access.operation.rawValue) access of application '\(access.application)' to topic '\(topicName)'"
+    }
+
+    fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String) -> Notice {
+        var notice = Notice(
+            type, key: noticeKey, to: audience, about: topicName, text: text, path: "/requests/\(id)",
+            occurrence: "\(id)-\(state.rawValue)")
+        notice.request = id
+        return notice
+    }
+}

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+
+extension Draft {
+    /// Tells a topic's owner and its users of the step that its retirement has reached.
+    mutating func tell(about retirement: Retirement) throws {
+        let topic = Notice.Topic(environment: retirement.environment, name: retirement.topic, tenant: retirement.tenant)
+        let forUsers =
+            retirement.step == .asked
+            ? "Team '\(retirement.tenant)' may retire topic '\(retirement.topic)'. Any use of it ends the retirement."
+            : retirement.summary
+        for (audience, text) in [(Audience.team(retirement.tenant), retirement.summary), (.topicUsers, forUsers)] {
+            let notice = Notice(
+                .retirementChanged, key: "retirement/\(OwnedTopic.id(topic.environment, topic.name))", to: audience,
+                about: topic.name, text: text, path: "/topics/\(topic.name)", topic: topic,
+                occurrence: "\(retirement.id)-\(retirement.step.rawValue)-\(now.rawValue)")
+            switch retirement.step {
+            case .asked, .readOnly, .hidden, .archiving: try raise(notice)
+            case .deleted, .restoring, .restored, .kept: try announce(notice)
+            }
+        }
+    }
+}

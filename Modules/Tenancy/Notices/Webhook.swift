@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// A URL to which a tenant's notices are sent.
+public struct Webhook: Row {
+    public static let kind = "webhook"
+
+    /// The form of the body.
+    public enum Format: String, Codable, CaseIterable, Sendable {
+        /// Myelin's own JSON, for programs.
+        case standard
+        case slack, teams
+    }
+
+    public var id: String
+    public var tenant: String
+    public var url: String
+    /// The key that signs its messages. It only proves that they come from the portal, and is never shown again.
+    public var secret: String
+    /// Nil in rows of an earlier release, which means `standard`.
+    public var format: Format?
+    /// Why the last delivery failed; nil if it succeeded.
+    public var trouble: String?
+    /// When the last delivery ended.
+    public var attemptedAt: Timestamp?
+    public var createdBy: String
+    public var createdAt: Timestamp
+}
+
+extension Draft {
+    /// - Parameters:
+    ///   - id: A unique id for the new webhook.
+    ///   - secret: The key that signs its messages.
+    public mutating func addWebhook(
+        id: String, url: String, secret: String, format: Webhook.Format = .standard, of tenant: String,
+        by account: Account
+    ) throws -> Webhook {
+        try self.tenant(tenant, for: account, as: .admin)
+        let url = try text(url, "url", countMax: 1_000, example: "https://example.com/hooks")
+        guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
+            throw TenancyRefusal.invalid(
+                field: "url", "has to begin with https://", validValue: "https://example.com/hooks")
+        }
+        guard try all(Webhook.self, where: "tenant", is: tenant).count < 10 else {
+            throw TenancyRefusal.conflict("tenant '\(tenant)' has 10 webhooks: remove one before")
+        }
+        let webhook = Webhook(
+            id: id, tenant: tenant, url: url, secret: secret, format: format, createdBy: account.email, createdAt: now)
+        put(webhook)
+        return webhook
+    }
+
+    public mutating func removeWebhook(_ id: String, by account: Account) throws {
+        delete(try webhook(id, for: account))
+    }
+
+    /// Records how a delivery to a webhook has ended.
+    ///
+    /// - Parameter trouble: Nil if it succeeded.
+    public mutating func noteAttempt(atWebhook id: String, trouble: String?) throws {
+        guard var webhook = try find(Webhook.self, id) else { return }
+        (webhook.trouble, webhook.attemptedAt) = (trouble, now)
+        put(webhook)
+    }
+}
+
+extension Rows {
+    /// For the administrators of the webhook's tenant.
+    public func webhook(_ id: String, for account: Account) throws -> Webhook {
+        guard let webhook = try find(Webhook.self, id), try role(of: account, in: webhook.tenant) != nil else {
+            throw TenancyRefusal.notFound("webhook", name: id)
+        }
+        try tenant(webhook.tenant, for: account, as: .admin)
+        return webhook
+    }
+}
