@@ -10,9 +10,9 @@ extension Bill.Charge {
         let size = pricingUnit.size(in: month)
         func scaled(_ digitCount: Int) -> Int128 { (quantity * powerOfTen(digitCount)).divided(roundingBy: size) }
         func isEnough(_ digitCount: Int) -> Bool {
-            let shown = (scaled(digitCount) * size).divided(roundingBy: powerOfTen(digitCount))
+            let checked = rate?.amount(of: scaled(digitCount), unitSize: powerOfTen(digitCount), currency)
             // Three significant digits at least, so that a small quantity does not read as none.
-            return scaled(digitCount) >= 100 && rate?.amount(of: shown, in: month, currency) ?? amount == amount
+            return scaled(digitCount) >= 100 && checked ?? amount == amount
         }
         // With thirteen places, one byte-hour of a GiB-month still shows.
         let digitCount = (2..<13).first(where: isEnough) ?? 13

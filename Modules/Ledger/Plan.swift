@@ -60,7 +60,11 @@ public struct Rate: Codable, Hashable, Sendable {
     /// What a month's quantity costs, in minor units; negative for a credit. This is the ledger's only rounding of a
     /// price: all other amounts are shares or sums of these.
     package func amount(of quantity: Int128, in month: Month, _ currency: Currency) -> Int64 {
-        let size = unit.size(in: month)
+        amount(of: quantity, unitSize: unit.size(in: month), currency)
+    }
+
+    /// - Parameter size: How much of `quantity` makes one pricing unit.
+    func amount(of quantity: Int128, unitSize size: Int128, _ currency: Currency) -> Int64 {
         var (rest, cost) = (quantity, Int128(0))
         for tier in tiers.reversed() {
             let inside = max(0, rest - Int128(tier.from) * size)
