@@ -16,7 +16,7 @@ class Account:
     """Somebody with a token; without an email, somebody who has none."""
 
     def __init__(self, address, email=None, name="Ann Lee", authorities=True):
-        self.url = f"{address}/api/v1"
+        self.address, self.url, self.mcp_url = address, f"{address}/api/v1", f"{address}/mcp"
         self.email = email
         self.session = requests.Session()
         self.session.verify = authorities
@@ -36,6 +36,14 @@ class Account:
 
     def post(self, path, body=None, **options):
         return self.call("POST", path, body, **options)
+
+    def read_only(self):
+        """The same person with a token that is limited to reading."""
+        login = self.post("tokens", {"email": self.email, "password": PASSWORD, "isReadOnly": True})
+        assert login.status_code == 201, login.text
+        other = Account(self.address, authorities=self.session.verify)
+        other.email, other.session.headers["authorization"] = self.email, f"Bearer {login.json()['token']}"
+        return other
 
 
 class Pages:
@@ -70,6 +78,12 @@ class Portal:
 
     def account(self):
         return Account(self.address, f"ann-{next(numbers)}@example.com")
+
+    def cost_viewer(self):
+        """An account that sees all costs and no data."""
+        account = self.account()
+        assert self.administrator.call("PATCH", f"accounts/{account.email}", {"isCostViewer": True}).ok
+        return account
 
     def audit(self, *filters):
         """The entries that `myelin audit search` finds."""

@@ -3,6 +3,7 @@
 
 import itertools
 import json
+import re
 import subprocess
 import sys
 import time
@@ -77,7 +78,8 @@ class World:
         self.portal = portal
         self.actors = {role: portal.account() for role in self.ROLES} | {
             "anonymous": Account(portal.address), "stranger": portal.account(),
-            "platform administrator": portal.administrator}
+            "platform administrator": portal.administrator, "cost viewer": portal.cost_viewer(),
+            "read-only token": portal.administrator.read_only()}
         self.admin, self.stranger, self.third = self.actors["admin"], self.actors["stranger"], portal.account()
         self.tenant, self.foreign = tenant_of(self.admin), tenant_of(self.third)
         tenant_of(self.stranger)
@@ -90,9 +92,13 @@ class World:
         self._topic(self.admin, self.tenant)
         self.known = {}
 
-    def may(self, actor, role):
+    def may(self, actor, role, method, path):
         if role == "anybody" or actor == "platform administrator":
             return True
+        if actor == "read-only token":
+            return method == "GET" or path.endswith("/check")
+        if role in ("finance", "viewer of costs"):
+            return actor == "cost viewer" or (role != "finance" and actor in self.ROLES)
         if role == "account":
             return actor != "anonymous"
         return actor in self.ROLES and role in self.ROLES and self.ROLES.index(actor) >= self.ROLES.index(role)
@@ -203,16 +209,36 @@ def test_every_route_is_for_those_whom_it_names(walk):
         role = operation["x-myelin-role"]
         is_let_in = answer.status_code not in (401, 403, 404)
         # That there is no such account, token or member is known to those who may ask alone.
-        if answer.status_code == 404 and "{account}" in path and world.may(actor, role):
+        if answer.status_code == 404 and "{account}" in path and world.may(actor, role, method, path):
             is_let_in = True
         if reference_to_wrong_login(operation, answer):
             is_let_in = True
-        if is_let_in != world.may(actor, role) or answer.status_code >= 500:
+        if is_let_in != world.may(actor, role, method, path) or answer.status_code >= 500:
             wrong.append(f"{actor}: {method} {answer.url} ({role}): {answer.status_code} {answer.text}")
         if actor == "anonymous" and role != "anybody":
             assert answer.status_code == 401 and answer.headers["www-authenticate"] == "Bearer"
     assert not wrong, "\n".join(wrong)
     assert len(calls) > 200
+
+
+def test_every_tool_of_agents_is_for_those_whom_its_route_names(walk):
+    (world, _), wrong = walk, []
+    document = world.admin.get("openapi.json").json()
+
+    def send(account, method, **params):
+        return account.session.post(account.mcp_url, json={"jsonrpc": "2.0", "id": 1, "method": method, "params": params})
+
+    for tool in send(world.admin, "tools/list").json()["result"]["tools"]:
+        method, path = tool["_meta"]["myelin/route"].split()
+        operation = document["paths"][path][method.lower()]
+        for actor, account in world.actors.items():
+            arguments = {name: world.thing(name, path, actor) for name in re.findall(r"\{(\w+)\}", path)}
+            answer = send(account, "tools/call", name=tool["name"], arguments=arguments | (body_of(document, operation, world) or {}))
+            result = answer.json()["result"] if answer.ok else None
+            status = answer.status_code if not result else result["structuredContent"]["status"] if result["isError"] else 200
+            if (status not in (401, 403, 404)) != world.may(actor, operation["x-myelin-role"], method, path) or status >= 500:
+                wrong.append(f"{actor}: {tool['name']}: {answer.text}")
+    assert not wrong, "\n".join(wrong)
 
 
 def test_every_change_and_refusal_is_in_the_audit_log_with_its_person(portal, walk):
@@ -272,6 +298,57 @@ def test_nothing_is_answered_that_the_document_does_not_say(own_portal, tmp_path
          "--exclude-path-regex", "webhooks$"],
         capture_output=True, text=True, cwd=tmp_path, timeout=280)
     assert result.returncode == 0, result.stdout[-12_000:] + result.stderr[-2_000:]
+
+
+# Pages, API and tool offer the same operations
+
+# What is not an operation on the portal's rows or its clusters, and so has no route.
+FORMS_WITHOUT_ROUTE = {
+    "/sign-out": "A session belongs to a browser. Programs revoke their token.",
+}
+COMMANDS_WITHOUT_ROUTE = {
+    "plan": "It compares files with the answers of many routes.",
+    "apply": "It calls the routes of what the files declare.",
+    "export": "It writes the answers of many routes as a file.",
+    "portal recover": "It is for the day when no account can sign in, so it writes to the cluster.",
+}
+
+
+def pattern(path):
+    return re.sub(r":\w+", ":", path.partition("?")[0].partition("#")[0])
+
+
+def commands_of(command, names=()):
+    """Each command that does something, with whether it talks to a portal."""
+    if not command.get("subcommands"):
+        options = [name["name"] for argument in command.get("arguments", []) for name in argument.get("names", [])]
+        yield " ".join(names), "portal" in options
+    for subcommand in command.get("subcommands", []):
+        yield from commands_of(subcommand, (*names, subcommand["commandName"]))
+
+
+def test_pages_api_and_tool_offer_the_same_operations(portal):
+    document = portal.administrator.get("openapi.json").json()
+    pages = {(method, pattern(path)) for method, path in map(str.split, document["x-myelin-pages"])}
+    commands = dict(commands_of(json.loads(portal.node.myelin("--experimental-dump-help").stdout)["command"]))
+    wrong, named_forms, named_commands, gaps = [], set(), set(), []
+    for path, operations in document["paths"].items():
+        for method, operation in operations.items():
+            route, own = f"{method.upper()} {path}", operation["x-myelin-counterparts"]
+            own_pages = {("GET" if method == "get" else "POST", pattern(page)) for page in own["pages"]}
+            wrong += [f"{route} names {page}, which is no page" for page in own_pages - pages]
+            wrong += [f"{route} names '{name}', which is no command" for name in own["commands"] if name not in commands]
+            if ("gap" in own) == bool(own["pages"] and own["commands"]):
+                wrong.append(f"{route} needs a page and a command, or else a reason: {own}")
+            named_forms |= {page for kind, page in own_pages if kind == "POST"}
+            named_commands |= set(own["commands"])
+            gaps.append("gap" in own)
+    forms = {page for kind, page in pages if kind == "POST"} - named_forms
+    wrong += [f"the form {form} has either a route or a reason" for form in forms ^ FORMS_WITHOUT_ROUTE.keys()]
+    others = {name for name, is_for_portal in commands.items() if is_for_portal} - named_commands
+    wrong += [f"the command '{name}' has either a route or a reason" for name in others ^ COMMANDS_WITHOUT_ROUTE.keys()]
+    assert not wrong, "\n".join(sorted(wrong))
+    assert sum(gaps) <= len(gaps) / 6, "the exceptions are to stay few"
 
 
 # What is wrong is said

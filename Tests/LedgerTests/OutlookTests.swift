@@ -32,7 +32,10 @@ import Usage
 
     @Test(
         "a quantity has the decimal places that it takes to check its amount",
-        arguments: [("10", Int64(6_541), "1.817"), ("0.001", 6_541, "1.82"), ("10", 7_200, "2"), ("1000", 6_541, "1.81694"), ("1", 1, "0.000278")])
+        arguments: [
+            ("10", Int64(6_541), "1.817"), ("0.001", 6_541, "1.82"), ("10", 7_200, "2"), ("1000", 6_541, "1.81694"),
+            ("1", 1, "0.000278"),
+        ])
     func quantity(price: String, seconds: Int64, shown: String) throws {
         var world = try LedgerWorld()
         let rate = try Rate(.partitions, [0: price])
