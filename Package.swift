@@ -225,7 +225,7 @@ let modules: [Target] = [
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger",
             "SchemaRegistry", "Transport", "HTTPRouting", "Telemetry", "MyelinClient", "Tables", "UsageStore",
-            "PortalAPI", "PortalService", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
+            "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
             "OrderedCollections",
         ],
         embed: [

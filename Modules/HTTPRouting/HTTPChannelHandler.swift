@@ -27,7 +27,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
     private let limits: HTTPLimits
     private let connections: HTTPConnections
     private let peer: ChannelListener.Peer
-    private let refuse: @Sendable (_ status: Int, _ reason: String) -> HTTPResponse
+    private let refuse: @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse
     private let respond: @Sendable (HTTPRequest) async -> HTTPResponse
     private var state = State.waiting
     private var body: [UInt8] = []
@@ -37,7 +37,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     init(
         limits: HTTPLimits, connections: HTTPConnections, peer: ChannelListener.Peer,
-        refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse,
+        refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse,
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) {
         self.limits = limits
@@ -127,7 +127,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
 
     private func refuseBody(of head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         (state, body) = (.draining, [])
-        write(refuse(413, "body too large"), to: head, context, isLast: true)
+        write(refuse(413, "body too large", head.uri), to: head, context, isLast: true)
     }
 
     private func startAnswering(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
@@ -144,7 +144,7 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         setDeadline(limits.handlerMilliseconds, context) {
             // The handler may still answer. That must not pass for the answer to a later request.
             self.state = .answering(task, isLast: true)
-            self.finishAnswering(self.refuse(503, "took too long"), to: head, context)
+            self.finishAnswering(self.refuse(503, "took too long", head.uri), to: head, context)
         }
     }
 

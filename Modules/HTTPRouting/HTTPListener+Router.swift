@@ -24,12 +24,14 @@ extension HTTPListener {
     ///   - responder: The result of `Router.buildResponder`.
     public static func bind<Responder: HTTPResponder>(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
-        refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> Transport.HTTPResponse, logger: Logger,
+        refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> Transport.HTTPResponse,
+        logger: Logger,
         responder: Responder
     ) async throws(ListenerFault) -> HTTPListener
     where Responder.Context: RequestContext, Responder.Context.Source == HTTPRequestSource {
         try await bind(host: host, port: port, limits: limits, tls: tls, refuse: refuse) {
             (received: Transport.HTTPRequest) in
+            let refuse = { (status: Int, reason: String) in refuse(status, reason, received.path) }
             let source = HTTPRequestSource(logger: logger, host: received.host, certificate: received.certificate)
             let context = Responder.Context(source: source)
             guard let request = Request(received) else {

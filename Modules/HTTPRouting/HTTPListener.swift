@@ -32,11 +32,12 @@ public struct HTTPListener: Sendable {
     ///
     /// - Parameters:
     ///   - tls: The listener's TLS context; nil for plaintext.
-    ///   - refuse: Makes the response for a request that exceeds a size or time limit.
+    ///   - refuse: Makes the response for a request that exceeds a size or time limit. Its target is the path and query.
     ///   - respond: May be called for several requests at once. Cancelled when it times out or the connection breaks.
     public static func bind(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,
-        refuse: @escaping @Sendable (_ status: Int, _ reason: String) -> HTTPResponse = { status, reason in
+        refuse: @escaping @Sendable (_ status: Int, _ reason: String, _ target: String) -> HTTPResponse = {
+            status, reason, _ in
             HTTPResponse(status: status, text: "\(reason)\n")
         },
         respond: @escaping @Sendable (HTTPRequest) async -> HTTPResponse

@@ -19,7 +19,7 @@ public struct RegistryListener: Sendable {
         limits.connectionCountMax = 1_000
         listener = try await HTTPListener.bind(
             host: terms.host, port: port, limits: limits, tls: terms.tls,
-            refuse: { status, reason in HTTPResponse(RegistryRefusal(code: status, reason)) }
+            refuse: { status, reason, _ in HTTPResponse(RegistryRefusal(code: status, reason)) }
         ) { request in
             do throws(RegistryRefusal) {
                 return await service.answer(request, from: try await Self.client(of: request, service.host, terms))

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Hummingbird
 internal import Tenancy
+internal import Transport
 
 /// What a browser sent in a query or a form, by name.
 package struct FormValues: Sendable {
-    private var values: [String: String]
+    private var values: [String: String] = [:]
     /// Whether the browser asks for a preview, which must change nothing.
     package private(set) var isPreview = false
 
-    /// - Parameter text: As browsers encode forms: `a=1&b=two+words`.
+    /// - Parameter text: As browsers encode forms: `a=1&b=two+words`. Of a name that is repeated, the first value counts.
     package init(_ text: String) {
-        // Malformed input counts as an empty form.
-        values = (try? URLEncodedFormDecoder().decode([String: String].self, from: text)) ?? [:]
+        for pair in text.split(separator: "&") {
+            let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map { side in
+                let spaced = String(side).replacing("+", with: " ")
+                return spaced.percentDecoded ?? spaced
+            }
+            if values[sides[0]] == nil { values[sides[0]] = sides.count == 2 ? sides[1] : "" }
+        }
         // A button beside a field takes the value that the portal has proposed for it.
         if let taken = values.removeValue(forKey: "take")?.split(separator: "=", maxSplits: 1), taken.count == 2 {
             values[String(taken[0])] = String(taken[1])
@@ -21,9 +26,21 @@ package struct FormValues: Sendable {
         if values.removeValue(forKey: "preview") != nil { isPreview = true }
     }
 
+    /// The value without the spaces around it, unless it is a password; empty if the browser sent none.
     package subscript(_ name: String) -> String {
-        get { values[name] ?? "" }
+        get {
+            let value = exactly(name) ?? ""
+            guard !name.lowercased().hasSuffix("password") else { return value }
+            guard let last = value.lastIndex(where: { !$0.isWhitespace }) else { return "" }
+            return String(value[...last].drop(while: \.isWhitespace))
+        }
         set { values[name] = newValue }
+    }
+
+    /// The value as it was typed, for fields in which every space counts; nil if the browser sent none.
+    package func exactly(_ name: String) -> String? {
+        // Browsers send each line break as CR LF.
+        values[name]?.replacing("\r\n", with: "\n")
     }
 
     /// The fields that were not left empty, sorted by name.

@@ -15,9 +15,16 @@ struct Layout: PageContent {
     let homeHref = PagePath.home
     let searchHref = PagePath.topics
     let accountHref = PagePath.account
+    let helpHref = PagePath.help
+    let apiHref = PagePath.apiDescription
     var title: String
     var content: String
+    /// A sentence for each cluster that is not well.
+    var outages: [String] = []
+    /// Where an administrator finds the cause.
+    var clustersHref: PagePath?
     var notice: String?
+    var setback: Setback?
     /// The user's name; nil before sign-in.
     var person: String?
     var isAccount = false
@@ -34,6 +41,18 @@ struct Layout: PageContent {
                 waiting: place == .requests && waiting > 0 ? waiting : nil)
         }
     }
+}
+
+/// Why a form of the page was not carried out. The page's script fills that form in again.
+struct Setback: Sendable {
+    static let signedOut = Setback(
+        cause: "Your sign-in had ended, so nothing was changed. Check the form, and send it again.")
+    /// The value of the parameter `done` with which the user comes back from the sign-in.
+    static let signedOutMark = "nothing"
+
+    let cause: String
+    /// The name of the field at fault.
+    var culprit: String?
 }
 
 /// A confirmation that the next page shows after a form was submitted.

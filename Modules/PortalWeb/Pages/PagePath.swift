@@ -16,6 +16,11 @@ struct PagePath: CustomStringConvertible, Equatable, Sendable {
     /// - Parameter steps: They are not encoded, so the caller encodes what is not a name of the portal.
     init(_ steps: String...) { description = "/" + steps.joined(separator: "/") }
 
+    init(steps: some Sequence<Substring>) { self.init(steps.joined(separator: "/")) }
+
+    /// The parts between the slashes of an address that has no query.
+    var steps: [Substring] { description.split(separator: "/") }
+
     /// The address with one more parameter in its query; unchanged if `value` is nil.
     func with(_ name: String, _ value: (some CustomStringConvertible)?) -> PagePath {
         guard let value else { return self }

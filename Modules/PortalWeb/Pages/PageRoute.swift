@@ -10,33 +10,43 @@ internal import Tenancy
 struct PageRoute: Sendable {
     let method: HTTPTypes.HTTPRequest.Method
     let path: PagePath
+    /// Makes the page; nil unless the route is a page that needs a session.
+    private(set) var show: (@Sendable (Visit) async throws -> PageAnswer)?
     let answer: @Sendable (PortalPages, Request, PortalContext) async throws -> Response
 
     /// A page that needs a session. Other visitors are sent to the sign-in page and back.
     static func get(_ path: PagePath, _ show: @escaping @Sendable (Visit) async throws -> PageAnswer) -> PageRoute {
-        PageRoute(method: .get, path: path) { pages, request, context in
+        PageRoute(method: .get, path: path, show: show) { pages, request, context in
             guard let session = try await pages.identity.signedIn(request) else {
                 return .redirect(to: PagePath.signIn.with("next", request.uri.string))
             }
-            let values = FormValues(request.uri.query ?? "")
-            let visit = Visit(session: session, values: values, request: request, context: context)
+            let visit = Visit(request.uri.string, of: path, session, context)
             return try await pages.response(show(visit), visit)
         }
     }
 
     /// The target of a form that needs a session.
     ///
-    /// - Parameter act: Handles the form. It is called only after the CSRF check has passed.
+    /// - Parameter act: Handles the form, once, and only after the CSRF check has passed. If it throws, the user gets
+    ///   the page of the form again, with the error and with what they typed.
     static func post(_ path: PagePath, _ act: @escaping @Sendable (Visit) async throws -> PageAnswer) -> PageRoute {
         PageRoute(method: .post, path: path) { pages, request, context in
-            guard let session = try await pages.identity.signedIn(request) else { return .redirect(to: .signIn) }
-            let form = try await request.form()
+            guard let session = try await pages.identity.signedIn(request) else {
+                let page = pages.siteMap.page(thatSent: request)?.address
+                let next = page.map { PagePath(String($0.dropFirst())).with("done", Setback.signedOutMark) }
+                return .redirect(to: PagePath.signIn.with("next", next))
+            }
+            let body = try await request.formText()
+            let form = FormValues(body)
             guard pages.identity.isGenuine(request, csrfToken: form["csrf"], in: session) else { throw StaleForm() }
-            let values = form.merging(FormValues(request.uri.query ?? ""))
-            AuditedRequests.note(fields: values.filledFields)
-            RequestTrail.note { $0.isDryRun = values.isPreview }
-            let visit = Visit(session: session, values: values, request: request, context: context)
-            return try await pages.response(act(visit), visit)
+            let visit = Visit(request.uri.string, of: path, form: form, session, context)
+            AuditedRequests.note(fields: visit.values.filledFields)
+            RequestTrail.note { $0.isDryRun = visit.isPreview }
+            if visit.isPreview { return try await pages.response(act(visit), visit) }
+            let answer = try await pages.submissions.answer(to: Secret.hash("\(request.uri.string) \(body)")) {
+                try await act(visit)
+            }
+            return try await pages.response(answer.refilled(from: visit.values), visit)
         }
     }
 
@@ -49,66 +59,39 @@ struct PageRoute: Sendable {
     }
 }
 
-/// A page request of a signed-in user.
-struct Visit: Sendable {
-    let session: Session
-    /// The values of the submitted form and of the query.
-    let values: FormValues
-    fileprivate let request: Request
-    fileprivate let context: PortalContext
-
-    /// The address that the browser asked for, without its query.
-    var path: PagePath { PagePath(request.uri.path.split(separator: "/").joined(separator: "/")) }
-    /// The values of the query alone.
-    var query: FormValues { FormValues(request.uri.query ?? "") }
-    /// Numeric address of the client.
-    var host: String { context.host }
-    /// Where the browser reaches the portal.
-    var origin: String { context.origin }
-    var account: Account { session.account }
-    /// Whether the browser asks for a preview, which must change nothing.
-    var isPreview: Bool { values.isPreview }
-    /// The environment that the request names; nil for the default one.
-    var environment: String? { values.filled("environment") }
-
-    /// The value of a path parameter.
-    func part(_ name: String) throws -> String { try context.parameters.require(name) }
-
-    /// Refuses a form unless the user has typed `name` into its `FormField.confirmation`.
-    func requireConfirmation(of name: String) throws {
-        guard values["confirm"].split(whereSeparator: \.isWhitespace) == name.split(whereSeparator: \.isWhitespace)
-        else {
-            throw TenancyRefusal.invalid(
-                field: "confirm", "type \(name) to confirm; nothing was changed", validValue: "")
-        }
-    }
-}
-
 enum PageAnswer: Sendable {
     case page(PageView)
     /// Redirects to the page that shows the result of a form.
     case seeOther(PagePath, PageNotice? = nil)
     /// A part of a page, for its script.
     case part(any PageContent)
+
+    /// A form that is shown again with an error has what the user typed, whatever its handler put into it.
+    fileprivate func refilled(from values: FormValues) -> PageAnswer {
+        guard case .page(var page) = self, var form = page.content as? FormView, form.isRefused else { return self }
+        form.refill(from: values)
+        page.content = form
+        return .page(page)
+    }
 }
 
 /// A form failed the CSRF check, usually because its page is from an earlier session.
 struct StaleForm: Error {}
 
 extension Request {
-    private static let formByteCountMax = 64 << 10
+    func form() async throws -> FormValues { FormValues(try await formText()) }
 
-    func form() async throws -> FormValues {
-        FormValues(String(buffer: try await body.collect(upTo: Self.formByteCountMax)))
-    }
+    /// The listener has bounded the body.
+    fileprivate func formText() async throws -> String { String(buffer: try await body.collect(upTo: .max)) }
 }
 
 extension PortalPages {
     fileprivate func response(_ answer: PageAnswer, _ visit: Visit) async throws -> Response {
         switch answer {
-        case .page(let page):
-            return try await response(
-                page, for: visit.session, notice: PageNotice(rawValue: visit.values["done"]), visit: visit)
+        case .page(var page):
+            page.notice = PageNotice(rawValue: visit.values["done"])
+            if visit.values["done"] == Setback.signedOutMark { page.setback = .signedOut }
+            return try await response(page, for: visit.session, visit: visit)
         case .seeOther(let address, let notice):
             return .redirect(to: address.with("done", notice?.rawValue))
         case .part(let content):
@@ -128,6 +111,7 @@ extension PortalPages {
             RequestTrail.note { $0.refusal = refusal }
             var form = form
             form.note(refusal, subject: subject)
+            form.isPart = false
             return .page(PageView(form, at: place))
         }
     }

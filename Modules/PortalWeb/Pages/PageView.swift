@@ -16,7 +16,7 @@ struct PageView: Sendable {
             case .requests: PageLink("Requests", .requests)
             case .teams: PageLink("Teams", .teams)
             case .costs: PageLink("Costs", .costs)
-            case .admin: PageLink("Administration", PagePath("admin"))
+            case .admin: PageLink("Administration", .admin)
             case .account: PageLink("Account", .account)
             case .none: nil
             }
@@ -32,6 +32,9 @@ struct PageView: Sendable {
     var tab: String?
     /// The breadcrumbs between Home and this page; nil to derive them from the page's address.
     var ancestors: [PageLink]?
+    /// Confirms what a form has done.
+    var notice: PageNotice?
+    var setback: Setback?
 
     init(_ title: String, at place: Place, _ content: any PageContent) {
         (self.title, self.place, self.content) = (title, place, content)

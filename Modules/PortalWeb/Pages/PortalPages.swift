@@ -11,17 +11,18 @@ internal import Tenancy
 struct PortalPages: Sendable {
     let service: SelfService
     let identity: Identity
-    private var siteMap = SiteMap([])
+    let submissions = Submissions()
+    private(set) var siteMap = SiteMap([])
 
     init(service: SelfService, identity: Identity) {
         (self.service, self.identity) = (service, identity)
-        siteMap = SiteMap(Subject.all.flatMap { $0.pages(self) }.filter { $0.method == .get }.map(\.path))
+        siteMap = SiteMap(Subject.all.flatMap { $0.pages(self) })
     }
 
     func add(to router: Router<PortalContext>) {
         router.add(middleware: TroublePages(pages: self))
         let files = PageFile.all.map { file in PageRoute.open(.get, PagePath(file.path)) { _, _ in file.response } }
-        for route in files + Subject.all.flatMap({ $0.pages(self) }) {
+        for route in files + [helpPage] + Subject.all.flatMap({ $0.pages(self) }) {
             router.on(RouterPath(route.path), method: route.method) { try await route.answer(self, $0, $1) }
         }
     }
@@ -30,16 +31,16 @@ struct PortalPages: Sendable {
     ///
     /// - Parameter visit: The request that the page answers, from whose address the breadcrumbs follow.
     func response(
-        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, notice: PageNotice? = nil,
-        visit: Visit? = nil
+        _ page: PageView, for session: Session?, status: HTTPTypes.HTTPResponse.Status = .ok, visit: Visit? = nil
     ) async throws -> Response {
-        var layout = Layout(
-            title: page.tab.map { "\($0) · \(page.title)" } ?? page.title, content: page.content.html,
-            notice: notice?.text)
+        var layout = Layout(title: page.tab.map { "\($0) · \(page.title)" } ?? page.title, content: page.content.html)
+        layout.outages = service.health.compactMap(\.warning)
+        (layout.notice, layout.setback) = (page.notice?.text, page.setback)
         if let session {
             let waiting = try await service.overview(for: session.account).toDecide.count
             layout.person = session.account.name
             layout.isAccount = page.place == .account
+            layout.clustersHref = session.account.isPlatformAdmin ? .admin : nil
             layout.search = page.search
             layout.menu = Layout.entries(
                 at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin)

@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import HTTPTypes
+internal import Hummingbird
 internal import Transport
 
-/// The addresses of all pages, from which the breadcrumbs of each follow.
+/// All pages that need a session, by their addresses.
 struct SiteMap: Sendable {
-    /// The steps of each address. One that begins with a colon stands for any text.
-    private let patterns: [[Substring]]
+    private let pages: [(steps: [Substring], route: PageRoute)]
 
-    init(_ pages: [PagePath]) { patterns = pages.map { $0.description.split(separator: "/") } }
+    init(_ routes: [PageRoute]) {
+        // As in the router, a literal step wins over a parameter: `/topics/new` is no topic.
+        pages = routes.filter { $0.show != nil }.map { ($0.path.steps, $0) }.sorted {
+            $0.route.path.description.count(where: { $0 == ":" }) < $1.route.path.description.count { $0 == ":" }
+        }
+    }
 
     /// The way from Home to `page`; empty for Home itself.
     func crumbs(to page: PageView, at path: PagePath, in environment: String?) -> [PageLink] {
-        let steps = path.description.split(separator: "/")
+        let steps = path.steps
         guard !steps.isEmpty else { return [] }
         var ancestors = page.ancestors ?? (1..<steps.count).compactMap { link(to: steps[..<$0], in: environment) }
         if ancestors.isEmpty, page.place != .home, let first = page.place.link, first.href != path {
@@ -20,16 +26,42 @@ struct SiteMap: Sendable {
         return [PageLink("Home", .home)] + ancestors + [PageLink(page.tab ?? page.title, path, isCurrent: true)]
     }
 
+    /// The page whose form the browser has sent; nil unless the browser names an address of this portal as referrer.
+    ///
+    /// An answer to an earlier form may have no address of its own. Then this is the nearest page above it.
+    func page(thatSent request: Request) -> (route: PageRoute, address: String)? {
+        guard let referrer = request.headers[.referer]?.split(separator: "?", maxSplits: 1), request.isFromOwnPage
+        else { return nil }
+        // The scheme and the host come before the path.
+        let steps = Array(referrer.first?.split(separator: "/").dropFirst(2) ?? [])
+        // The notice of an earlier form does not belong to this one.
+        let query = referrer.dropFirst().flatMap { $0.split(separator: "&") }.filter { !$0.hasPrefix("done=") }
+        for count in (0...steps.count).reversed() {
+            guard let route = route(at: steps[..<count]) else { continue }
+            let path = PagePath(steps: steps[..<count])
+            return (route, query.isEmpty ? "\(path)" : "\(path)?\(query.joined(separator: "&"))")
+        }
+        return nil
+    }
+
+    private func route(at steps: ArraySlice<Substring>) -> PageRoute? {
+        pages.first { $0.steps.elementsEqual(steps) { $0.hasPrefix(":") || $0 == $1 } }?.route
+    }
+
     /// nil if no page has this address.
     private func link(to steps: ArraySlice<Substring>, in environment: String?) -> PageLink? {
-        let path = PagePath(steps.joined(separator: "/"))
-        let pattern = patterns.first { $0.elementsEqual(steps) { $0.hasPrefix(":") || $0 == $1 } }
-        guard let pattern, let last = steps.last.map(String.init) else { return nil }
+        guard let step = route(at: steps)?.path.steps.last, let text = steps.last.map(String.init) else { return nil }
+        let path = PagePath(steps: steps)
         if let place = PageView.Place.allCases.first(where: { $0.link?.href == path }) { return place.link }
-        let isName = pattern.last?.hasPrefix(":") == true
-        let label =
-            isName
-            ? last.percentDecoded ?? last : last.prefix(1).uppercased() + last.dropFirst().replacing("-", with: " ")
-        return PageLink(label, path.with("environment", environment))
+        let word = text.prefix(1).uppercased() + text.dropFirst().replacing("-", with: " ")
+        return PageLink(step.hasPrefix(":") ? text.percentDecoded ?? text : word, path.with("environment", environment))
+    }
+}
+
+extension Request {
+    /// Browsers say so only to sites with TLS and to this machine. Elsewhere the referrer has to name the same host.
+    fileprivate var isFromOwnPage: Bool {
+        if let site = HTTPField.Name("sec-fetch-site").flatMap({ headers[$0] }) { return site == "same-origin" }
+        return headers[.referer]?.split(separator: "/").dropFirst().first.map(String.init) == head.authority
     }
 }

@@ -16,6 +16,27 @@ struct Trouble: PageContent {
     let nextText: String
 }
 
+extension Trouble {
+    init(_ heading: String, _ explanation: String) {
+        self.init(heading: heading, explanation: explanation, nextHref: "\(PagePath.home)", nextText: "Home")
+    }
+
+    /// Explains why the listener has refused a request that no route has answered.
+    init(refusedWith status: Int, _ reason: String) {
+        let back = "The browser’s Back button leads to what you typed."
+        switch status {
+        case 413:
+            self.init(
+                "This is too long",
+                "A form holds up to 64 kB, and nothing was changed. \(back) Shorten the longest field.")
+        case 503:
+            self.init(
+                "This took too long", "A cluster may be down. Look whether a change was made before you try it again.")
+        default: self.init("This did not work", Words.sentence(reason))
+        }
+    }
+}
+
 /// Turns errors of page routes into error pages. The API has its own middleware.
 struct TroublePages: RouterMiddleware {
     typealias Context = PortalContext
@@ -29,13 +50,18 @@ struct TroublePages: RouterMiddleware {
             return try await next(request, context)
         } catch {
             guard !request.uri.path.hasPrefix("/api/") else { throw error }
-            return try await answer(to: error, request)
+            return try await answer(to: error, request, context)
         }
     }
 
-    private func answer(to error: any Error, _ request: Request) async throws -> Response {
+    private func answer(to error: any Error, _ request: Request, _ context: PortalContext) async throws -> Response {
         let (status, view) = explain(error, request)
         let session = try? await pages.identity.signedIn(request)
+        if request.method == .post, let session,
+            let again = try? await formAgain(after: Setback(error, view), status, request, session, context)
+        {
+            return again
+        }
         let page = PageView(view.heading, at: .none, view)
         do {
             return try await pages.response(page, for: session, status: status)
@@ -43,6 +69,18 @@ struct TroublePages: RouterMiddleware {
             // The menu needs the store, which may be the very thing that failed.
             return try await pages.response(page, for: nil, status: status)
         }
+    }
+
+    /// The page whose form has failed; nil if it is not known.
+    private func formAgain(
+        after setback: Setback?, _ status: HTTPResponse.Status, _ request: Request, _ session: Session,
+        _ context: PortalContext
+    ) async throws -> Response? {
+        guard let setback, let (route, address) = pages.siteMap.page(thatSent: request) else { return nil }
+        let visit = Visit(address, of: route.path, session, context)
+        guard case .page(var page)? = try await route.show?(visit) else { return nil }
+        page.setback = setback
+        return try await pages.response(page, for: session, status: status, visit: visit)
     }
 
     private func explain(_ error: any Error, _ request: Request) -> (HTTPResponse.Status, Trouble) {
@@ -55,13 +93,14 @@ struct TroublePages: RouterMiddleware {
                     nextHref: request.uri.path, nextText: "Open it anew")
             )
         }
+        if error is RepeatedForm {
+            let explanation = "It was carried out then, and not again now. A key or token is shown only once."
+            return (.conflict, Trouble("This form was sent before", explanation))
+        }
         guard let details = Problem(error)?.details else {
             pages.service.logger.error("a page failed: \(error)")
             return (
-                .internalServerError,
-                Trouble(
-                    heading: "This did not work", explanation: "The fault is ours, and it is in the portal’s log.",
-                    nextHref: "\(PagePath.home)", nextText: "Home")
+                .internalServerError, Trouble("This did not work", "The fault is ours, and it is in the portal’s log.")
             )
         }
         let heading =
@@ -73,9 +112,20 @@ struct TroublePages: RouterMiddleware {
             }
         let explanation =
             details.detail == "Not Found" ? "The address may have a slip." : Words.sentence(details.detail)
-        return (
-            HTTPResponse.Status(code: details.status),
-            Trouble(heading: heading, explanation: explanation, nextHref: "\(PagePath.home)", nextText: "Home")
-        )
+        return (HTTPResponse.Status(code: details.status), Trouble(heading, explanation))
+    }
+}
+
+extension Setback {
+    /// nil if the form must not be sent again.
+    fileprivate init?(_ error: any Error, _ trouble: Trouble) {
+        if error is RepeatedForm { return nil }
+        if error is StaleForm {
+            self = .signedOut
+        } else if let details = Problem(error)?.details, let rule = details.rule {
+            self.init(cause: Words.sentence(rule), culprit: details.field)
+        } else {
+            self.init(cause: trouble.explanation)
+        }
     }
 }

@@ -68,8 +68,8 @@ struct AuditedRequests: RouterMiddleware {
         if !facts.rows.isEmpty { return facts.refusal == nil ? .done : .failed }
         if request.uri.path.hasPrefix("/api/") { return facts.isDryRun ? nil : .done }
         // A form that has done its work leads to another page. Otherwise it is shown again, or asks for a sign-in.
-        if status >= 300 { return facts.account == nil ? .denied : .done }
-        return facts.isDryRun ? nil : .failed
+        if status >= 300, facts.account == nil { return .denied }
+        return facts.isDryRun ? nil : status >= 300 ? .done : .failed
     }
 
     /// What the path names, and the rows that were changed, without the name of the audit log's own cluster.

@@ -12,13 +12,15 @@ struct Session: Sendable {
     let account: Account
     /// Id of the token that the browser's cookie has.
     let token: String
-    /// Every form sends it back in its field `csrf`, so that no other site can send one.
+    /// Every form sends it back in its field `csrf`, so that no other site can send one. Its end differs for each
+    /// page, by which `Submissions` tells a form that is sent twice from two forms with the same values.
     let csrfToken: String
 }
 
 /// Issues session cookies and recognizes browsers by them.
 struct Identity: Sendable {
     private static let lifeSeconds = 7 * 24 * 3_600
+    private static let pageMarkLength = 12
 
     let service: SelfService
     /// Whether browsers reach the portal by TLS alone. Then no other site of the same name can set its cookies.
@@ -34,7 +36,8 @@ struct Identity: Sendable {
         guard let cookie = request.cookies[sessionName]?.value,
             let (token, account) = try await service.holder(of: cookie, .session)
         else { return nil }
-        return Session(account: account, token: token.id, csrfToken: Self.csrfToken(cookie))
+        let csrfToken = Self.csrfToken(cookie) + Secret.random(count: Self.pageMarkLength)
+        return Session(account: account, token: token.id, csrfToken: csrfToken)
     }
 
     /// The cookie of a new session; nil when the email is unknown or the password wrong.
@@ -76,7 +79,8 @@ struct Identity: Sendable {
     func isGenuine(_ request: Request, csrfToken token: String?, in session: Session? = nil) -> Bool {
         let visitor = request.cookies[visitorName]?.value ?? ""
         guard let token, session != nil || !visitor.isEmpty else { return false }
-        return constantTimeEqual((session?.csrfToken ?? Self.csrfToken(visitor)).utf8, token.utf8)
+        let expected = session.map { String($0.csrfToken.dropLast(Self.pageMarkLength)) } ?? Self.csrfToken(visitor)
+        return constantTimeEqual(expected.utf8, String(token.prefix(expected.count)).utf8)
     }
 
     func cookie(_ name: String, _ value: String, maxAge: Int?) -> Cookie {

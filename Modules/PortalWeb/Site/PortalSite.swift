@@ -38,7 +38,16 @@ package struct PortalSite: Sendable {
         var limits = HTTPLimits()
         limits.connectionCountMax = 2_000
         return try await HTTPListener.bind(
-            host: host, port: port, limits: limits, tls: tls, refuse: Problem.answer, logger: service.logger,
+            host: host, port: port, limits: limits, tls: tls, refuse: Self.refuse, logger: service.logger,
             responder: router.buildResponder())
+    }
+
+    /// Answers a request that the listener refuses before routing: programs get JSON, and people a page.
+    @Sendable private static func refuse(_ status: Int, _ reason: String, _ target: String) -> Transport.HTTPResponse {
+        if target.hasPrefix("/api/") || target.hasPrefix("/mcp") { return Problem.answer(status, reason) }
+        let trouble = Trouble(refusedWith: status, reason)
+        let page = Layout(title: trouble.heading, content: trouble.html)
+        return Transport.HTTPResponse(
+            status: status, contentType: "text/html; charset=utf-8", body: Array(page.html.utf8))
     }
 }

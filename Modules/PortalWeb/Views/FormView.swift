@@ -105,17 +105,44 @@ struct FormField: Sendable {
     static func choice(
         _ name: String, _ label: String, _ chosen: String, help: String = "", _ options: [(String, String)]
     ) -> FormField {
-        FormField(
+        var field = FormField(
             name: name, label: label, help: help, input: nil, isChoice: true,
-            options: options.map { Option(choice: $0, text: $1, isChosen: $0 == chosen) })
+            options: options.map { Option(choice: $0, text: $1, isChosen: false) })
+        field.choose(chosen)
+        return field
+    }
+
+    /// A value that is not on offer becomes an option, because the browser would otherwise send the first in its place.
+    fileprivate mutating func choose(_ chosen: String) {
+        options = options.map { Option(choice: $0.choice, text: $0.text, isChosen: $0.choice == chosen) }
+        if !chosen.isEmpty, !options.contains(where: \.isChosen) {
+            options.append(Option(choice: chosen, text: chosen, isChosen: true))
+        }
     }
 }
 
 extension FormView {
+    /// Whether the form shows an error.
+    var isRefused: Bool { problem != nil || groups.contains { $0.fields.contains { $0.error != nil } } }
+
+    /// Puts what the user has sent into the fields, but for passwords.
+    mutating func refill(from values: FormValues) {
+        for group in groups.indices {
+            groups[group].fields = groups[group].fields.map { field in
+                var field = field
+                if field.isCheckbox { field.value = values[field.name] }
+                guard let typed = values.exactly(field.name), field.input != "password" else { return field }
+                if field.isChoice { field.choose(typed) } else { field.value = typed }
+                return field
+            }
+        }
+    }
+
     /// Shows an error beside the field, or at the top of the form if there is no such field.
     mutating func note(_ message: String, at field: String, remedy: String = "") {
         for group in groups.indices {
-            for index in groups[group].fields.indices where groups[group].fields[index].name == field {
+            for index in groups[group].fields.indices
+            where groups[group].fields[index].name == field && !groups[group].fields[index].isHidden {
                 groups[group].fields[index].error = Words.sentence(message)
                 groups[group].fields[index].remedy = remedy.isEmpty ? nil : remedy
                 return

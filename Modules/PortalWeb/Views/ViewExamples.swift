@@ -6,7 +6,9 @@ internal import Usage
 extension Layout {
     static let examples = [
         Layout(
-            assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", notice: "Saved.", person: "Ann Lee",
+            assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", outages: ["Two of three brokers are down."],
+            clustersHref: .admin, notice: "Saved.",
+            setback: Setback(cause: "The name is too long.", culprit: "name"), person: "Ann Lee",
             isAccount: true, search: "orders", menu: entries(at: .topics, waiting: 2, isAdministrator: true),
             crumbs: [PageLink("Home", .home), PageLink("Topics", .topics, isCurrent: true)]),
         Layout(

@@ -1,9 +1,72 @@
-// Pages work without this. With it a form answers while one types, and a page notices what it waits for.
+// Pages work without this. With it a form answers while one types and keeps what was typed, and parts of a page stay
+// up to date.
 
 const read = async (address, options) => {
   const answer = await fetch(address, options)
   return answer.ok ? new DOMParser().parseFromString(await answer.text(), "text/html") : null
 }
+
+// The most bytes that the portal takes in a request.
+const formBytesMax = 64 * 1024
+const person = document.querySelector("header .me")?.textContent
+const typedFields = form => [...form.elements].filter(field =>
+  field.name && field.matches("textarea, select, input:not([type=hidden], [type=password])"))
+const isTicked = field => ["checkbox", "radio"].includes(field.type)
+
+// Shows an error below a field, or else at the top of its form.
+const complain = (form, field, problem) => {
+  for (let details = form.closest("details"); details; details = details.parentElement.closest("details")) details.open = true
+  const help = field && document.getElementById(`${field.id}-help`)
+  if (help) {
+    problem.className = "wrong"
+    help.replaceChildren(problem)
+    field.ariaInvalid = "true"
+  } else {
+    form.prepend(problem)
+  }
+  field?.focus()
+  problem.scrollIntoView({ block: "center" })
+}
+
+// A form is sent once, and not at all if it is too long. The tab keeps what was typed until the next page has loaded.
+document.addEventListener("submit", event => {
+  const form = event.target
+  if (form.method !== "post" || event.defaultPrevented) return
+  if (form.ariaBusy) return event.preventDefault()
+  const fields = typedFields(form)
+  if (new URLSearchParams(new FormData(form)).toString().length > formBytesMax) {
+    const longest = fields.reduce((one, other) => other.value.length > one.value.length ? other : one)
+    const problem = Object.assign(document.createElement("span"), { role: "alert" })
+    problem.textContent = `This is too long: it has ${longest.value.length.toLocaleString("en")} characters, and a form holds up to 64 kB.`
+    complain(form, longest, problem)
+    return event.preventDefault()
+  }
+  form.ariaBusy = "true"
+  // The user may stop the browser, or come back to this page.
+  setTimeout(() => { form.ariaBusy = null }, 3000)
+  if (!person) return
+  const values = fields.filter(field => !isTicked(field) || field.checked).map(field => [field.name, field.value])
+  sessionStorage.setItem("draft", JSON.stringify({ person, action: form.getAttribute("action"), values }))
+})
+
+// The portal shows a setback on the page of a form that it has not carried out.
+const restoreDraft = () => {
+  const draft = JSON.parse(sessionStorage.getItem("draft"))
+  sessionStorage.removeItem("draft")
+  const setback = document.getElementById("setback")
+  if (!setback || draft?.person !== person) return
+  const form = [...document.forms].find(form => form.getAttribute("action") === draft.action && form.method === "post"
+    && draft.values.every(([name]) => form.elements[name]))
+  if (!form || !typedFields(form).length) return
+  for (const field of typedFields(form)) {
+    const values = draft.values.filter(([name]) => name === field.name).map(([, value]) => value)
+    if (isTicked(field)) field.checked = values.includes(field.value)
+    else if (values.length) field.value = values[0]
+  }
+  complain(form, form.querySelector(`[name="${CSS.escape(setback.dataset.field ?? "")}"]:not([type=hidden])`), setback)
+}
+// The draft outlasts the pages of a sign-in.
+if (person) restoreDraft()
 
 for (const form of document.querySelectorAll("form[data-check]")) {
   let timer, count = 0
@@ -13,7 +76,7 @@ for (const form of document.querySelectorAll("form[data-check]")) {
     timer = setTimeout(async () => {
       const body = new URLSearchParams(new FormData(form))
       body.set("preview", "1")
-      const page = await read(form.action, { method: "POST", body })
+      const page = await read(form.getAttribute("action"), { method: "POST", body }).catch(() => null)
       // An answer to what has been changed since is of no use.
       if (!page || mine !== count) return
       for (const part of form.querySelectorAll("[data-live]")) {

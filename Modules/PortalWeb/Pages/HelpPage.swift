@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Hummingbird
+
+extension PagePath {
+    static let help = PagePath("help")
+    static let apiDescription = PagePath("api", "v1", "openapi.json")
+}
+
+extension PortalPages {
+    /// Where to do what, and the portal's words. Visitors who cannot sign in read it too.
+    var helpPage: PageRoute {
+        .open(.get, .help) { request, context in
+            let session = try await identity.signedIn(request)
+            let page = PageView(
+                PageHead(heading: "Help", intro: "Where to do what, and what the portal’s words mean."), at: .none,
+                [
+                    Stack([Self.errands, Self.terms], as: .columns),
+                    Panel(
+                        "Without the pages",
+                        text:
+                            "The command myelin and the API offer the same operations. Make a token under your account.",
+                        link: PageLink("The API description (OpenAPI)", .apiDescription),
+                        [CodeBlock("curl -H \"Authorization: Bearer $TOKEN\" \(context.origin)/api/v1/topics")]),
+                ])
+            return try await response(
+                page, for: session, visit: session.map { Visit(request.uri.string, of: .help, $0, context) })
+        }
+    }
+
+    private static var errands: Panel {
+        let errands: [(String, String, PageView.Place)] = [
+            ("Write a first record", "Name a team, a topic and an application, and run the sample.", .home),
+            ("Find data", "Search the topics by name, description or field, and ask for access.", .topics),
+            ("Find a record", "Open its topic, and search the tab Records by key, text or time.", .topics),
+            ("See why a consumer is behind", "Its consumer group shows the lag and the likely cause.", .groups),
+            ("Replay from yesterday", "Stop the consumers, and move the offsets of their group.", .groups),
+            ("Replace a key", "Give the application a second key, and end the first one later.", .applications),
+            ("Decide on access", "Other teams’ requests wait for an administrator of your team.", .requests),
+            ("Add a colleague", "Invite them on the page of your team.", .teams),
+            ("See what it costs", "Each team has a forecast, a budget and monthly statements.", .costs),
+        ]
+        let rows = errands.map { [TableView.Cell($0, note: $1, href: $2.link?.href)] }
+        return Panel(title: "How do I…", table: TableView(["Task"], rows: rows))
+    }
+
+    private static var terms: Panel {
+        let terms = [
+            ("Team", "Owns topics and applications, whose names begin with its own. The API calls it a tenant."),
+            ("Topic", "A log of records of one kind, such as every paid order."),
+            ("Record", "One entry of a topic: a value, with a key, headers and a time."),
+            ("Partition", "A part of a topic. Records keep their order within it, and an offset numbers each."),
+            ("Application", "What writes or reads records. To Kafka clients it is the user name."),
+            ("Key", "The secret with which an application signs in. To Kafka clients it is the password."),
+            ("Consumer group", "Consumers that share the partitions of a topic, and remember how far they have read."),
+            ("Lag", "How many records a consumer group has yet to read."),
+            ("Retention", "How long a topic keeps its records."),
+            ("Replicas", "How many brokers store each record."),
+            ("Webhook", "An address to which the portal posts a team’s notices."),
+        ]
+        return Panel("Words", [Properties(terms.map { ($0, TableView.Cell($1)) })])
+    }
+}
