@@ -65,6 +65,9 @@ public final class AdminClient: Sendable {
         ownGroup = group
     }
 
+    /// The addresses that the caller named.
+    package var namedAddresses: [NetworkAddress] { clients.prefix(namedCount).map(\.address) }
+
     /// The RPC client currently in use, for calling methods of other catalogues.
     public var rpc: RPCClient { known.withLock { $0[turn.load(ordering: .relaxed) % $0.count] } }
 

@@ -32,19 +32,21 @@ public struct PortalServer: Sendable {
         let store = try await TenancyStore(
             TableSettings(portalIndexPath: settings.dataDirectory + "/index.sqlite"), in: environments[0],
             logger: logger)
-        let service = SelfService(
+        var service = SelfService(
             store: store, environments: environments,
             signInRules: SignInRules(
                 admins: settings.admins, adminGroups: settings.adminGroups, groupDays: settings.groupDays),
             allowsRegistration: settings.allowsRegistration,
             passwords: PasswordWorker(logRounds: settings.passwordLogRounds), logger: logger)
+        service.messenger = Messenger(webhookHosts: settings.webhookHosts, mail: settings.mail)
         let site = PortalSite(
             service: service, address: settings.address, provider: settings.identityProvider,
             proxies: settings.trustedProxies)
         do {
             let listener = try await site.listen(host: settings.host, port: settings.port, tls: settings.tls)
             let address = settings.address ?? "\(settings.tls == nil ? "http" : "https")://\(listener.address)"
-            let worker = PortalWorker(service: service, webhookHosts: settings.webhookHosts, address: address)
+            service.messenger.portal = address
+            let worker = PortalWorker(service: service, messenger: service.messenger)
             let jobs =
                 [.health, .storeProbe, .lateAudit, .provisioning(Subject.all.flatMap(\.provisionedRows))]
                 + Subject.all.flatMap(\.jobs)

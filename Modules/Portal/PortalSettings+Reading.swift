@@ -33,6 +33,7 @@ extension PortalSettings {
         admins = settings[.portalAdmins]
         allowsRegistration = settings[.allowsPortalRegistration]
         webhookHosts = settings[.portalWebhookHosts]
+        mail = try MailSettings(settings)
         passwordLogRounds = settings[.portalPasswordLogRounds]
         address = settings[.portalAddress].map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
         if let address, address.drop(while: { $0 != "/" }).dropFirst(2).contains(where: "/?#".contains) {

@@ -28,6 +28,8 @@ public struct PortalSettings: Sendable {
     public var passwordLogRounds = 15
     /// Hosts of webhooks that may have an address of a private network.
     public var webhookHosts: [String] = []
+    /// nil: the portal sends no mail.
+    public var mail: MailSettings?
     public var environments: [EnvironmentSettings]
 
     public init(host: String, port: Int, dataDirectory: String, environments: [EnvironmentSettings]) {

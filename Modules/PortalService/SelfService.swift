@@ -23,6 +23,7 @@ package struct SelfService: Sendable {
     let tokenUses = TokenUses()
     let linkMailing = LinkMailing()
     package let costMetrics = CostMetrics()
+    package var messenger = Messenger()
     package let auditLog: AuditLog
     package let logger: Logger
 

@@ -53,7 +53,6 @@ struct NodeAddress {
     }
 
     static let builtIn = "127.0.0.1:\(NetworkAddress.rpcPortDefault)"
-    static let wantedPort = "Name the RPC port of a broker, \(NetworkAddress.rpcPortDefault) unless configured."
     /// How long to wait for a node's answer before trying the next node.
     private static let answerMilliseconds: Int64 = 2_000
 
@@ -166,7 +165,7 @@ extension NodeAddress {
                 advice: [
                     "The node's certificate must be signed by an authority in --ca, be good now, and name the host in --cluster."
                 ])
-        case .wrongRole: Failure("\(text): \(error.message)\(source)", advice: [Self.wantedPort])
+        case .wrongRole: Failure("\(text): \(error.message)\(source)", advice: [Diagnosis.wantedPort])
         case .notSupported, .unknownMethod:
             Failure(error.message, advice: ["Compare the versions of tool and node: myelin version"])
         default: Failure(error)
@@ -178,8 +177,8 @@ extension NodeAddress {
         for node in nodes {
             switch NetworkAddress(parsing: node).map({ PortProbe(address: $0).run() }) {
             case .speaks(.kafka):
-                return Failure("\(node) is the port of Kafka clients\(source)", advice: [Self.wantedPort])
-            case .speaks(.http): return Failure("\(node) is an HTTP port\(source)", advice: [Self.wantedPort])
+                return Failure("\(node) is the port of Kafka clients\(source)", advice: [Diagnosis.wantedPort])
+            case .speaks(.http): return Failure("\(node) is an HTTP port\(source)", advice: [Diagnosis.wantedPort])
             case .speaks(.tls) where credentials.tls == nil:
                 return Failure(
                     "\(node) speaks TLS only\(source)", advice: ["Say whom to trust: --ca FILE"] + Self.loginAdvice)

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
+
 extension ClusterEnvironment {
     /// Runs `ask`, and cancels it after `timeout`. For work that can go on without the cluster's answer.
     @discardableResult
@@ -10,6 +12,14 @@ extension ClusterEnvironment {
             try await Task.sleep(for: timeout)
             throw ClusterTrouble.unable(environment: name, because: "it does not answer")
         }
+    }
+
+    /// Calls the cluster for a page, which must not wait long for one that is down.
+    func ask<Value: Sendable>(
+        within timeout: Duration = .seconds(5), _ call: @escaping @Sendable (AdminClient) async throws -> Value
+    ) async throws -> Value {
+        try requireAnswers()
+        return try await within(timeout) { try await call(admin) }
     }
 
     /// Throws at once if no broker answered at the last look, where a call would first wait for its deadline.

@@ -20,7 +20,9 @@ package struct ClusterEnvironment: Sendable {
     let client: MyelinClient
     let usage: UsageFollower
     let auditMemory = AuditMemory()
+    let activityMemory = ActivityMemory()
     let monitor: HealthMonitor
+    let surveys = Surveys()
     let groupMemory = GroupMemory()
     /// Bootstrap addresses for the native client.
     package let rpcAddresses: String

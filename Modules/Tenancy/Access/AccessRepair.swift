@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 public import Primitives
 
 /// The last time that a portal found an application's rules changed behind its back, and what it did about it.
@@ -15,6 +16,17 @@ public struct AccessRepair: Row {
 
     fileprivate static func words(_ rules: Set<AccessRule>) -> [String] {
         Array(rules.map(\.description).sorted().prefix(ruleCountMax))
+    }
+}
+
+extension Rows {
+    /// Whether the rule is for a topic that a client has just made. The cluster cannot have had it, so adding it is no
+    /// repair. Another portal may have found the topic, which is why its age decides.
+    public func isFirstRule(_ rule: AccessRule, in environment: String, at now: Timestamp) throws -> Bool {
+        guard rule.topicID != nil,
+            let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, rule.entry.pattern.name))
+        else { return false }
+        return topic.createdBy.isEmpty && now < topic.createdAt.advanced(byMilliseconds: 60_000)
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 import ArgumentParser
 import ClusterSecurity
 import Foundation
@@ -58,64 +59,21 @@ struct AuditSearch: ParsableCommand, NodeCommand {
         }
     }
 
-    /// A record is written soon after its event, but clocks differ and an outage may delay it.
-    private static let delayMilliseconds: Int64 = 86_400_000
-    private static let skewMilliseconds: Int64 = 60_000
-
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let printer = AuditPrinter(output: outputOptions.output, context: context)
-        let filter = AuditFilter(self, now: Date.timestamp)
+        let filter = AuditFilter(
+            user: user, isOfPortal: portal, resource: resource, action: action, outcome: outcome?.rawValue,
+            since: since.flatMap { StartText.time($0, now: Date.timestamp) },
+            until: until.flatMap { StartText.time($0, now: Date.timestamp) })
         var count = 0
         try await node.readAudit(
-            from: filter.since.map { .time($0.advanced(byMilliseconds: -Self.skewMilliseconds)) } ?? .earliest,
-            until: filter.until.map { .time($0.advanced(byMilliseconds: Self.delayMilliseconds)) } ?? .latest,
+            from: filter.writtenSince.map { .time($0) } ?? .earliest,
+            until: filter.writtenUntil.map { .time($0) } ?? .latest,
             { record in
                 guard let entry = record.entry, filter.picks(entry) else { return }
                 count += 1
                 try printer.print(record)
             })
         if count == 0, outputOptions.output == .table { context.console.tell("the audit has no such record") }
-    }
-}
-
-/// What a search looks for.
-struct AuditFilter {
-    private let user: NamePattern?
-    private let isOfPortal: Bool
-    private let resource: NamePattern?
-    private let action: String?
-    private let outcome: String?
-    let since: Timestamp?
-    let until: Timestamp?
-
-    fileprivate init(_ search: AuditSearch, now: Timestamp) {
-        // Names are stored escaped.
-        user = search.user.map { NamePattern(AuditText.escaped($0)) }
-        resource = search.resource.map { NamePattern(AuditText.escaped($0)) }
-        isOfPortal = search.portal
-        action = search.action?.lowercased()
-        outcome = search.outcome?.rawValue
-        since = search.since.flatMap { StartText.time($0, now: now) }
-        until = search.until.flatMap { StartText.time($0, now: now) }
-    }
-
-    func picks(_ entry: AuditEntry) -> Bool {
-        if isOfPortal, entry.actor.invokedBy == nil { return false }
-        if let outcome, entry.outcome != outcome { return false }
-        if let since, entry.endTime ?? entry.time < since.rawValue { return false }
-        if let until, entry.time >= until.rawValue { return false }
-        if let action, !entry.action.lowercased().contains(action) { return false }
-        if let resource, !entry.resources.contains(where: { resource.matches($0) }) { return false }
-        guard let user else { return true }
-        let actor = entry.actor.user
-        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)")
-            || actor.uid.map(user.matches) == true
-            || entry.resources.contains { ["user", "account"].contains($0.type) && user.matches($0.name) }
-    }
-}
-
-extension NamePattern {
-    fileprivate func matches(_ resource: AuditEntry.Resource) -> Bool {
-        matches(resource.name) || matches("\(resource.type):\(resource.name)")
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import AdminClient
 import ArgumentParser
 import Settings
 import Text

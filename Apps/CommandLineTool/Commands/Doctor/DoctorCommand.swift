@@ -46,7 +46,8 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
             await client.close()
             switch result {
             case .success(let answer): return (answer.findings, answer.checksRun)
-            case .failure(let error): silences += findings(error, node)
+            case .failure(let error):
+                silences.append(Diagnosis(client.rpc.address, error, triesKafkaPort: true).finding)
             }
         }
         return (silences, [])
@@ -58,23 +59,6 @@ struct DoctorCommand: ParsableCommand, ToolCommand {
         } catch {
             return .failure(error)
         }
-    }
-
-    private func findings(_ error: RPCError, _ node: String) -> [Admin.Finding] {
-        // A code below 100 means that the node answered and refused.
-        guard error.code.endsConnection || error.code == .deadlineExceeded,
-            let parsed = NetworkAddress(parsing: node)
-        else {
-            return [
-                .with {
-                    $0.check = Diagnosis.checkName
-                    $0.severity = .error
-                    $0.subject = "node \(node)"
-                    ($0.summary, $0.remedy) = (error.message, error.remedy)
-                }
-            ]
-        }
-        return Diagnosis(parsed, error).findings
     }
 }
 

@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import AdminProtocol
+package import PortalAPI
 package import Primitives
 internal import WireProtocol
 
 /// How a cluster was when the portal last looked.
 package struct ClusterHealth: Sendable {
-    package enum State: String, Sendable {
-        case healthy
-        /// It serves, but something needs attention.
-        case degraded
-        /// Most of its brokers do not answer.
-        case down
-    }
-
     package let environment: String
-    package var state = State.healthy
+    package var state = HealthState.healthy
     /// What is wrong, in sentences that every account may read; empty while the cluster is healthy.
     package var summary = ""
     /// When this portal first saw the cluster in this state.
@@ -63,7 +56,7 @@ extension ClusterHealth {
         enter(.down)
     }
 
-    private mutating func enter(_ next: State) {
+    private mutating func enter(_ next: HealthState) {
         if state != next { (state, since) = (next, .now) }
         checkedAt = .now
     }

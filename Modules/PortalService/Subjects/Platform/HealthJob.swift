@@ -3,6 +3,7 @@
 internal import AdminClient
 internal import AdminProtocol
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import WireProtocol
 

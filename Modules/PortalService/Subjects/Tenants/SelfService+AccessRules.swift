@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Logging
+internal import Primitives
 package import Tenancy
 
 /// How the rules of one application compare with those that it should have.
@@ -36,8 +37,10 @@ extension SelfService {
     /// Settles the rules of an application outside any change, and records what had drifted.
     func repairAccess(of user: String, in environment: ClusterEnvironment) async throws {
         let (name, provisioner) = (environment.name, provisioner)
-        let (added, removed) = try await provisioner.settleAccess(
+        let (settled, removed) = try await provisioner.settleAccess(
             AccessScope(environment: name, user: user), in: environment)
+        let added = try await store.read { rows in try settled.filter { try !rows.isFirstRule($0, in: name, at: .now) }
+        }
         guard !added.isEmpty || !removed.isEmpty else { return }
         let repair = try await provisioner.store.change {
             try $0.noteRepair(of: user, in: name, added: added, removed: removed)

@@ -1,62 +1,58 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import AdminProtocol
-import Transport
-import WireProtocol
+package import AdminProtocol
+package import Transport
+package import WireProtocol
 
 /// Explains why a node could not be asked, by looking at its address from here.
-struct Diagnosis {
-    static let checkName = "node-reachable"
+package struct Diagnosis {
+    package static let checkName = "node-reachable"
+    package static let wantedPort = "Name the RPC port of a broker, \(NetworkAddress.rpcPortDefault) unless configured."
 
     private static let kafkaPortDefault = 9092
     private static let adminPortDefault = 9644
 
-    let address: NetworkAddress
-    let error: RPCError
-    let probe: (NetworkAddress) -> PortProbe.Finding
+    private let address: NetworkAddress
+    private let error: RPCError
+    private let triesKafkaPort: Bool
 
-    init(
-        _ address: NetworkAddress, _ error: RPCError,
-        probe: @escaping (NetworkAddress) -> PortProbe.Finding = { PortProbe(address: $0).run() }
-    ) {
-        self.address = address
-        self.error = error
-        self.probe = probe
+    /// - Parameter triesKafkaPort: Whether to look for the node at Kafka's usual port too, if nothing listens at `address`.
+    package init(_ address: NetworkAddress, _ error: RPCError, triesKafkaPort: Bool) {
+        (self.address, self.error, self.triesKafkaPort) = (address, error, triesKafkaPort)
     }
 
-    /// What was found, worst first.
-    var findings: [Admin.Finding] {
-        guard error.code != .wrongRole else { return [finding(error.message, NodeAddress.wantedPort, "")] }
-        return switch probe(address) {
+    /// What was found. This can block the thread for a few seconds.
+    package var finding: Admin.Finding {
+        // Any other code means that the node answered and refused.
+        guard error.code.endsConnection || error.code == .deadlineExceeded else {
+            var refusal = finding(error.message, error.remedy, "")
+            refusal.severity = .error
+            return refusal
+        }
+        guard error.code != .wrongRole else { return finding(error.message, Self.wantedPort, "") }
+        return switch PortProbe(address: address).run() {
         case .unknownHost:
-            [
-                finding(
-                    "the name \(address.host) does not resolve",
-                    "Check the spelling of the address and the name service of this machine.",
-                    "getent hosts \(address.host)")
-            ]
-        case .closed: [closed]
+            finding(
+                "the name \(address.host) does not resolve",
+                "Check the spelling of the address and the name service of this machine.",
+                "getent hosts \(address.host)")
+        case .closed: closed
         case .silent:
-            [
-                finding(
-                    "\(address) does not answer at all",
-                    "The host is down, the address is wrong, or a firewall drops what is sent to port \(address.port).",
-                    "ping -c 1 \(address.host)")
-            ]
+            finding(
+                "\(address) does not answer at all",
+                "The host is down, the address is wrong, or a firewall drops what is sent to port \(address.port).",
+                "ping -c 1 \(address.host)")
         case .unreachable(let reason):
-            [
-                finding(
-                    "\(address) cannot be reached: \(reason)", "Check the network and the route to \(address.host).", ""
-                )
-            ]
-        case .speaks(let speech): [spoken(speech)]
+            finding(
+                "\(address) cannot be reached: \(reason)", "Check the network and the route to \(address.host).", "")
+        case .speaks(let speech): spoken(speech)
         }
     }
 
     private var closed: Admin.Finding {
         let kafka = NetworkAddress(host: address.host, port: Self.kafkaPortDefault)
         let admin = NetworkAddress(host: address.host, port: Self.adminPortDefault)
-        if address.port != kafka.port, probe(kafka) == .speaks(.kafka) {
+        if triesKafkaPort, address.port != kafka.port, PortProbe(address: kafka).run() == .speaks(.kafka) {
             return finding(
                 "nothing listens at \(address), but Kafka clients are served at \(kafka)",
                 "The node runs with another RPC port, or does not let this machine reach it: see its myelin.rpc.port.",

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
-import Transport
+internal import Glibc
+package import Transport
 
 /// Finds out which protocol a TCP port speaks, by trying several.
-struct PortProbe {
-    enum Finding: Equatable {
+package struct PortProbe {
+    package enum Finding: Equatable {
         /// The name does not resolve.
         case unknownHost
         /// The host refuses the connection.
@@ -17,7 +17,7 @@ struct PortProbe {
         case speaks(Speech)
     }
 
-    enum Speech: Equatable {
+    package enum Speech: Equatable {
         case kafka, http, tls
         /// The port accepts connections but speaks no known protocol.
         case unknown
@@ -25,10 +25,12 @@ struct PortProbe {
 
     private static let timeoutMilliseconds: Int32 = 1500
 
-    let address: NetworkAddress
+    private let address: NetworkAddress
+
+    package init(address: NetworkAddress) { self.address = address }
 
     /// Probes the port. This can block the thread for a few seconds.
-    func run() -> Finding {
+    package func run() -> Finding {
         let found = connect()
         guard case .success(let descriptor) = found else {
             guard case .failure(let refusal) = found else { return .silent }
@@ -63,35 +65,35 @@ struct PortProbe {
     private struct Refusal: Error { let finding: Finding }
 
     private func connect() -> Result<Int32, Refusal> {
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+        var hints = unsafe addrinfo()
+        unsafe hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         var list: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(address.host, String(address.port), &hints, &list) == 0 else {
+        guard unsafe getaddrinfo(address.host, String(address.port), &hints, &list) == 0 else {
             return .failure(Refusal(finding: .unknownHost))
         }
-        defer { freeaddrinfo(list) }
+        defer { unsafe freeaddrinfo(list) }
         var last = Finding.unknownHost
-        var candidate = list
-        while let next = candidate?.pointee {
-            switch Self.connect(to: next) {
+        var candidate = unsafe list
+        while let next = unsafe candidate?.pointee {
+            switch unsafe Self.connect(to: next) {
             case .success(let descriptor): return .success(descriptor)
             case .failure(let refusal): last = refusal.finding
             }
-            candidate = next.ai_next
+            unsafe candidate = next.ai_next
         }
         return .failure(Refusal(finding: last))
     }
 
     private static func connect(to candidate: addrinfo) -> Result<Int32, Refusal> {
         let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
-        let descriptor = socket(candidate.ai_family, type, 0)
+        let descriptor = unsafe socket(candidate.ai_family, type, 0)
         guard descriptor >= 0 else { return .failure(Refusal(finding: .unreachable(reason: systemText(errno)))) }
-        var number = Foundation.connect(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0 ? 0 : errno
+        var number = unsafe Glibc.connect(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0 ? 0 : errno
         if number == EINPROGRESS {
             var waiting = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-            if poll(&waiting, 1, timeoutMilliseconds) == 1 {
+            if unsafe poll(&waiting, 1, timeoutMilliseconds) == 1 {
                 var size = socklen_t(MemoryLayout<Int32>.size)
-                getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &number, &size)
+                unsafe getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &number, &size)
             } else {
                 number = ETIMEDOUT
             }
@@ -105,13 +107,17 @@ struct PortProbe {
         }
     }
 
+    private static func systemText(_ number: Int32) -> String { unsafe String(cString: strerror(number)) }
+
     /// What comes back first, if anything does in time.
     private static func ask(_ question: [UInt8], on descriptor: Int32) -> [UInt8] {
-        guard send(descriptor, question, question.count, Int32(MSG_NOSIGNAL)) == question.count else { return [] }
+        guard unsafe send(descriptor, question, question.count, Int32(MSG_NOSIGNAL)) == question.count else {
+            return []
+        }
         var waiting = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-        guard poll(&waiting, 1, timeoutMilliseconds) == 1 else { return [] }
+        guard unsafe poll(&waiting, 1, timeoutMilliseconds) == 1 else { return [] }
         var answer = [UInt8](repeating: 0, count: 512)
-        let count = recv(descriptor, &answer, answer.count, 0)
+        let count = unsafe recv(descriptor, &answer, answer.count, 0)
         return Array(answer.prefix(max(count, 0)))
     }
 }

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import ClusterSecurity
+internal import Ledger
+internal import Metering
+package import PortalAPI
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+package import Tenancy
+internal import Usage
+internal import WireProtocol
+
+// Overviews of a whole cluster, for platform administrators. Each is nil while its first survey is still running.
+
+extension SelfService {
+    package func risks(in name: String?, for account: Account) async throws -> Surveyed<RiskReport>? {
+        try account.checkIsPlatformAdmin()
+        let environment = try environment(name)
+        try environment.requireAnswers()
+        return try await environment.surveys.risks.latest { try await findRisks(in: environment) }
+    }
+
+    /// The topics that were used this month, the most important first.
+    package func importantTopics(
+        in name: String?, by order: ImportantTopic.Order, for account: Account
+    ) async throws -> Surveyed<[ImportantTopic]>? {
+        try account.checkIsPlatformAdmin()
+        let environment = try environment(name)
+        var found = try await environment.surveys.use.latest { try await useOfTopics(in: environment.name) }
+        found?.value.sort { ($0.weight(order), $1.topic) > ($1.weight(order), $0.topic) }
+        return found
+    }
+
+    /// The applications whose access rules differ from the portal's rows or were repaired, sorted by name.
+    package func accessDrift(in name: String?, for account: Account) async throws -> Surveyed<[ApplicationRulesView]>? {
+        try account.checkIsPlatformAdmin()
+        let environment = try environment(name)
+        try environment.requireAnswers()
+        return try await environment.surveys.drift.latest { try await findDrift(in: environment) }
+    }
+
+    private func findRisks(in environment: ClusterEnvironment) async throws -> RiskReport {
+        let partitions = Dictionary(grouping: try await environment.admin.partitions(), by: \.topic)
+        let topics = try await store.read { try $0.page(OwnedTopic.self, atMost: .max) }
+        var report = RiskReport()
+        let tested = try await environment.admin.testPolicies()
+        if tested.violationCount > tested.violations.count {
+            report.gaps.append("Only \(tested.violations.count) of \(tested.violationCount) broken rules are listed.")
+        }
+        var subjects: Set<SubjectName>?
+        do {
+            subjects = try await environment.within(.seconds(5)) {
+                try await environment.hasRegistry() ? Set(environment.registry.subjects()) : []
+            }
+        } catch {
+            report.gaps.append("Schemas were not checked: \(error).")
+        }
+        let (violations, health) = (Dictionary(grouping: tested.violations, by: \.topic), environment.health)
+        var risks: [RiskView] = []
+        for topic in topics where topic.environment == environment.name {
+            guard let partitions = partitions[topic.name] else { continue }
+            var facts = TopicFacts(topic, partitions: partitions)
+            facts.impairment = health.impairment(of: topic.name)
+            facts.violations = violations[topic.name]?.map(\.message) ?? []
+            facts.lacksSchema = subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
+            risks += facts.risks
+        }
+        report.risks = RiskView.Kind.allCases.flatMap { kind in risks.filter { $0.kind == kind } }
+        return report
+    }
+
+    private func useOfTopics(in environment: String) async throws -> [ImportantTopic] {
+        let tariff = try await tariff(of: Day(.now).month)
+        let flows = try await summedFlows(in: tariff.month.days)
+        let byPayer = Dictionary(grouping: flows, by: \.payer)
+        // What a team is credited when others read its topic is no cost of that topic.
+        var costs: [String: Int64] = [:]
+        for bill in try await bills(for: flows.readings, under: tariff).filter({ !$0.charges.isEmpty }) {
+            let own = byPayer[bill.tenant == TenantFlow.unallocated ? "" : bill.tenant] ?? []
+            for item in Statement(bill, of: own).items where item.environment == environment {
+                costs[item.topic, default: 0] += item.amount
+            }
+        }
+        let byTopic = Dictionary(grouping: flows.filter { $0.environment == environment }, by: \.flow.topic)
+        return try await store.read { [costs] rows in
+            try byTopic.compactMap { name, flows in
+                try rows.find(OwnedTopic.self, OwnedTopic.id(environment, name)).map {
+                    ImportantTopic($0, flows, cost: costs[name] ?? 0, in: tariff.currency)
+                }
+            }
+        }
+    }
+
+    private func findDrift(in environment: ClusterEnvironment) async throws -> [ApplicationRulesView] {
+        let name = environment.name
+        let drift = try await provisioner.drift(in: AccessScope(environment: name), of: environment)
+        let stored = try await store.read { try $0.page(AccessRepair.self, atMost: .max) }
+        let prefix = ClientApplication.id(name, "")
+        var repairs: [String: AccessRepairView] = [:]
+        for repair in stored where repair.id.hasPrefix(prefix) {
+            repairs[String(repair.id.dropFirst(prefix.count))] = AccessRepairView(
+                repairedAt: Moment(repair.repairedAt), added: repair.added, removed: repair.removed)
+        }
+        let lists = [drift.missing, drift.surplus, drift.extra, drift.unsupported].map { rules in
+            Dictionary(grouping: rules, by: \.entry.principal.name).mapValues { $0.map(\.description) }
+        }
+        return Set(lists.flatMap(\.keys) + repairs.keys).sorted().map { user in
+            ApplicationRulesView(
+                application: user, missing: lists[0][user] ?? [], surplus: lists[1][user] ?? [],
+                extra: lists[2][user] ?? [], unsupported: lists[3][user] ?? [], lastRepair: repairs[user])
+        }
+    }
+}
+
+extension ImportantTopic {
+    fileprivate init(_ topic: OwnedTopic, _ flows: [TenantFlow], cost: Int64, in currency: Currency) {
+        let reads = flows.filter { $0.flow.use.read.byteCount > 0 }
+        self.init(
+            topic: topic.name, tenant: topic.tenant, readerCount: Set(reads.map(\.flow.principal)).count,
+            readingTenantCount: Set(reads.map(\.user)).subtracting(["", topic.tenant]).count,
+            writtenBytes: flows.reduce(0) { $0 + $1.flow.use.written.byteCount },
+            readBytes: reads.reduce(0) { $0 + $1.flow.use.read.byteCount }, cost: cost, costText: currency.text(cost))
+    }
+
+    fileprivate func weight(_ order: Order) -> Int64 {
+        switch order {
+        case .readers: Int64(readerCount)
+        case .traffic: writtenBytes + readBytes
+        case .cost: cost
+        }
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+package import Primitives
+
+/// The result of looking at a whole cluster.
+package struct Surveyed<Value: Sendable>: Sendable {
+    package var value: Value
+    package var at: Timestamp
+}
+
+/// The surveys of one cluster.
+struct Surveys: Sendable {
+    let findings = Survey<[FindingView]>()
+    let risks = Survey<RiskReport>()
+    let use = Survey<[ImportantTopic]>()
+    let drift = Survey<[ApplicationRulesView]>()
+}
+
+/// Work that grows with a cluster, and that only runs while somebody asks for its result.
+///
+/// A request begins the work anew and waits a moment. In a small cluster it so gets the present state, and in a large
+/// one the previous result.
+actor Survey<Value: Sendable> {
+    /// How long a request waits if there is a recent result to fall back on, and if there is none.
+    private static var moment: Duration { .milliseconds(70) }
+    private static var patience: Duration { .seconds(2) }
+    private static var recentMilliseconds: Int64 { 60_000 }
+
+    private var last: Result<Surveyed<Value>, any Error>?
+    private var running: Task<Void, Never>?
+    private var restsUntil = ContinuousClock.now
+
+    /// - Returns: nil while the first run takes longer than a request waits.
+    /// - Throws: The error of the last run.
+    func latest(_ work: @escaping @Sendable () async throws -> Value) async throws -> Surveyed<Value>? {
+        if running == nil, restsUntil <= .now { running = Task { await run(work) } }
+        if let running {
+            let age = (try? last?.get()).map { Timestamp.now.rawValue - $0.at.rawValue } ?? .max
+            let wait = age < Self.recentMilliseconds ? Self.moment : Self.patience
+            try await firstToEnd({ await running.value }, { try await Task.sleep(for: wait) })
+        }
+        return try last?.get()
+    }
+
+    private func run(_ work: @Sendable () async throws -> Value) async {
+        let start = ContinuousClock.now
+        do { last = .success(Surveyed(value: try await work(), at: .now)) } catch { last = .failure(error) }
+        // Pages that refresh themselves must not keep a large cluster busy.
+        restsUntil = .now + min(start.duration(to: .now) * 5, .seconds(20))
+        running = nil
+    }
+}
