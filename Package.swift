@@ -123,6 +123,7 @@ let modules: [Target] = [
     module("Groups", .on, ["Primitives"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+    module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
 
     // Mechanisms.
     module(
@@ -216,9 +217,9 @@ let modules: [Target] = [
         "PortalService", .off,
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
-            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry", "Transport", "HTTPCalls",
-            "TokenCheck", "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore",
-            "PortalAPI", "Logging", "OrderedCollections",
+            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "SchemaRegistry", "RecordSearch", "Transport",
+            "HTTPCalls", "TokenCheck", "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables",
+            "UsageStore", "PortalAPI", "Logging", "OrderedCollections",
         ]),
     module(
         "PortalWeb", .off,
@@ -231,8 +232,8 @@ let modules: [Target] = [
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Applications/Snippets",
             "Subjects/Applications/Templates", "Subjects/Home/Templates", "Subjects/Ledger/Templates",
-            "Subjects/Requests/Templates", "Subjects/Retirement/Templates", "Subjects/Schemas/Templates",
-            "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
+            "Subjects/Records/Templates", "Subjects/Requests/Templates", "Subjects/Retirement/Templates",
+            "Subjects/Schemas/Templates", "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
         ]),
     module(
         "Portal", .off,

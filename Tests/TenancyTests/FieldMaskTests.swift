@@ -47,6 +47,23 @@ struct FieldMaskTests {
         #expect(keys == [#"{"Card":"•••"}"#, "7", #""•••""#, "•••"])
     }
 
+    @Test("a key that is text is shown if a visible field of the value repeats it")
+    func repeatedKeys() {
+        let value = FieldMask.Content.decoded(["id": "order-7", "email": "a@b"])
+        let keys: [FieldMask.Content] = [
+            .undecoded(Array("order-7".utf8)), .decoded("order-7"), .undecoded(Array("a@b".utf8)), .decoded("a@b"),
+        ]
+        #expect(
+            keys.map { FieldMask(["email"]).showing(key: $0, value: value).key }
+                == ["order-7", #""order-7""#, "•••", #""•••""#])
+    }
+
+    @Test("a field of a schema is hidden with the field around it")
+    func schemaFields() {
+        let fields = [["customer"], ["customer", "email"], ["email"], ["card", "number"]]
+        #expect(fields.map(FieldMask(["customer.email", "card"]).hides) == [false, true, false, true])
+    }
+
     @Test("a value that is a bare number is hidden")
     func bareNumber() {
         #expect(FieldMask(["card"]).showing(key: nil, value: .undecoded(Array("4111".utf8))).value == #""•••""#)

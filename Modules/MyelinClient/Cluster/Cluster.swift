@@ -25,6 +25,8 @@ struct Lane: Hashable, Sendable {
     fileprivate let number: Int
     /// The lane for metadata and other short requests.
     static let control = Lane(number: 0)
+    /// The lane for fetches that are answered at once, but may be large.
+    static let scan = Lane(number: -1)
 }
 
 /// What a client knows of its cluster: sessions by address, brokers, topics.

@@ -264,22 +264,3 @@ package struct AccessView: APIBody {
     package static let example = AccessView(
         application: "reports.daily", operation: .read, request: "fJ2bx7Kq", expires: .example)
 }
-
-package struct RecordView: APIBody {
-    package var partition: Int32
-    package var offset: Int64
-    package var timestamp: Moment
-    package var key, value: String?
-
-    package init(partition: Int32, offset: Int64, timestamp: Moment, key: String? = nil, value: String? = nil) {
-        self.partition = partition
-        self.offset = offset
-        self.timestamp = timestamp
-        self.key = key
-        self.value = value
-    }
-
-    package static let example = RecordView(
-        partition: 0, offset: 41, timestamp: .example, key: "4711", value: #"{"amount": 12, "email": "•••"}"#)
-    package static let schemaName = "Record"
-}

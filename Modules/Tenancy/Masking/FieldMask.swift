@@ -30,13 +30,15 @@ package struct FieldMask: Sendable {
         paths = entries.flatMap { [FieldPath(name: $0)] + FieldPath.list($0).map(FieldPath.init(path:)) }
     }
 
+    package var isEmpty: Bool { paths.isEmpty }
+
     /// The texts that a person may see of a record's key and value.
     package func showing(key: Content?, value: Content?) -> (key: String?, value: String?) {
         var walk = Walk(paths: paths)
         // The value goes first: a key that is one bare number is hidden if a masked field has that number.
         let value = value.map { walk.text(of: $0) }
         walk.showsBareNumbers = true
-        return (key.map { walk.text(of: $0) }, value)
+        return (key.map { walk.text(ofKey: $0) }, value)
     }
 
     /// The text that a person may see of a header's value. A header counts as a field with a string.
@@ -45,6 +47,14 @@ package struct FieldMask: Sendable {
         let text = String(decoding: value, as: UTF8.self)
         guard paths.isEmpty || String(validating: value, as: UTF8.self) != nil else { return Self.placeholder }
         return walk.masking(JSONMember(name, .string(text)), below: paths).stringValue ?? Self.placeholder
+    }
+
+    /// Whether a field of a schema is hidden, by itself or with a field around it.
+    ///
+    /// - Parameter field: The names that lead to it.
+    package func hides(field: [String]) -> Bool {
+        let steps = field.flatMap(FieldPath.steps(ofMember:))
+        return paths.contains { $0.passing(steps).isComplete }
     }
 
     /// The names and paths that hide none of a schema's fields.
@@ -63,9 +73,22 @@ package struct FieldMask: Sendable {
         var synonyms: [String: [String]] = [:]
         /// The strings and numbers that were hidden so far.
         var hidden: Set<String> = []
+        /// The strings that were shown so far.
+        var shown: Set<String> = []
         var embeddingCount = 0
         /// Numbers are common keys. As a whole value, a number could be the content of any field.
         var showsBareNumbers = false
+
+        /// A key that only repeats a visible field of the value reveals nothing.
+        mutating func text(ofKey key: Content) -> String {
+            switch key {
+            case .decoded(.string(let text), _) where shown.contains(text): return JSONValue.string(text).text
+            case .undecoded(let bytes):
+                if let text = String(validating: bytes, as: UTF8.self), shown.contains(text) { return text }
+            case .decoded: break
+            }
+            return text(of: key)
+        }
 
         mutating func text(of content: Content) -> String {
             switch content {
@@ -103,7 +126,7 @@ package struct FieldMask: Sendable {
         private mutating func masking(_ value: JSONValue, below paths: [FieldPath]) -> JSONValue {
             switch value {
             case .null, .boolean, .number: value
-            case .string(let text): .string(maskingEmbedded(text, below: paths))
+            case .string(let text): .string(shown.insert(maskingEmbedded(text, below: paths)).memberAfterInsert)
             case .array(let elements): .array(elements.map { masking($0, below: paths) })
             case .object(let members): .object(members.map { JSONMember($0.name, masking($0, below: paths)) })
             }

@@ -95,7 +95,21 @@ package struct VisibleRegistry: Sendable {
     }
 
     /// The schema that a record of `topic` names; nil unless it is under a subject that the account may read.
-    func schema(_ tag: SchemaTag, in topic: String) async throws -> ParsedSchema? {
+    ///
+    /// - Throws: Only if the registry cannot answer.
+    func knownSchema(_ tag: SchemaTag, in topic: String) async throws -> ParsedSchema? {
+        do {
+            return try await schema(tag, in: topic)
+        } catch {
+            let isAnswer =
+                error is TenancyRefusal || error is ParseError || (error as? RegistryRefusal)?.status ?? 500 < 500
+            if isAnswer { return nil }
+            guard try await environment.hasRegistry() else { return nil }
+            throw error
+        }
+    }
+
+    private func schema(_ tag: SchemaTag, in topic: String) async throws -> ParsedSchema? {
         guard let id = try await id(tag) else { return nil }
         let uses = try await client.call("GET", ["schemas", "ids", "\(id)", "versions"], query: [("deleted", "true")])
         for use in try JSONFields.elements(of: uses).map(JSONFields.init) {

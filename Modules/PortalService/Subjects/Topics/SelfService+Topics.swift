@@ -66,23 +66,6 @@ extension SelfService {
         return view
     }
 
-    /// The latest records, newest first. Refused unless the account may see the topic's records.
-    package func records(
-        of name: String, in environment: String? = nil, for account: Account, atMost count: Int = 20
-    ) async throws -> [SeenRecord] {
-        let environment = try self.environment(environment)
-        // The rights that the rows give must be for the topic that is read, not for an earlier one of its name.
-        try await provisioner.refresh([name], in: environment)
-        let view = try await store.read { try $0.view(of: name, in: environment.name, for: account) }
-        guard view.showsRecords else {
-            throw TenancyRefusal.forbidden(needs: "access to topic '\(name)'")
-        }
-        let records = try await environment.latestRecords(of: view.topic, atMost: count)
-        let display = await RecordDisplay(
-            for: records, of: view.topic, registry: try registry(of: view.topic, for: account))
-        return records.map(display.seen)
-    }
-
     /// The result of asking for a new topic.
     package enum TopicOutcome: Sendable {
         case created(OwnedTopic)

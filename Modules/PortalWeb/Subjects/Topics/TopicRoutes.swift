@@ -33,9 +33,6 @@ extension APIServer {
             Route(
                 .delete, "topics/{topic}", "Delete a topic with its records", .admin, query: [.environment],
                 isVersioned: true, use: deleteTopic),
-            Route(
-                .get, "topics/{topic}/records", "The latest records, with what is masked hidden", .viewer,
-                query: [.environment, .limit], use: records),
         ]
     }
 
@@ -108,12 +105,6 @@ extension APIServer {
         try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).deleteTopic(
             name, in: environment, by: call.account)
         return Done()
-    }
-
-    private func records(_ call: Call) async throws -> OK<List<RecordView>> {
-        let records = try await service.records(
-            of: call.path("topic"), in: call.query(.environment), for: call.account, atMost: call.page().count)
-        return OK(List(items: records.map(RecordView.init)))
     }
 }
 
@@ -191,13 +182,5 @@ extension AccessView {
         self.init(
             application: access.application, operation: access.operation, request: access.request,
             expires: access.expiresAt.map(Moment.init))
-    }
-}
-
-extension RecordView {
-    fileprivate init(_ record: SeenRecord) {
-        self.init(
-            partition: record.partition, offset: record.offset, timestamp: Moment(record.timestamp), key: record.key,
-            value: record.value)
     }
 }

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import KafkaProtocol
+package import Primitives
+package import RecordBatch
+internal import WireProtocol
+
+/// What one fetch has brought, without control batches and those of aborted transactions.
+package struct CommittedBatches: Sendable {
+    /// Their checksums have not been checked. The first may begin before the offset that was asked for.
+    package var batches: [Batch] = []
+    /// Where the next fetch begins.
+    package var nextOffset: Offset
+    package var byteCount = 0
+}
+
+extension MyelinClient {
+    /// The partitions that a topic has now, whatever the client knew of it before.
+    package func partitions(
+        of topic: String, withinMilliseconds milliseconds: Int64
+    ) async throws(ClientError) -> [TopicPartition] {
+        await cluster.forget(topic)
+        let count = try await retrying("asking for topic \(topic)", until: Deadline(afterMilliseconds: milliseconds)) {
+            [cluster] () async throws(ClientError) in try await cluster.topic(topic).partitions.count
+        }
+        return (0..<count).map { TopicPartition(topic: topic, partition: PartitionIndex(Int32($0))) }
+    }
+
+    /// Fetches once, for a reader that jumps about in a partition and needs few of its records.
+    ///
+    /// - Parameters:
+    ///   - offset: Below the partition's last stable offset.
+    ///   - byteCountMax: The first batch is returned even if it is larger.
+    package func committedBatches(
+        of partition: TopicPartition, from offset: Offset, byteCountMax: Int, withinMilliseconds milliseconds: Int64
+    ) async throws(ClientError) -> CommittedBatches {
+        let (cluster, deadline) = (cluster, Deadline(afterMilliseconds: milliseconds))
+        let request = FetchRequest(committedOf: partition, from: offset, byteCountMax: Int32(byteCountMax))
+        return try await retrying(
+            "reading \(partition)", until: deadline, afterFailure: { _ in await cluster.forget(partition.topic) }
+        ) { () async throws(ClientError) in
+            let response = try await cluster.leader(of: partition, .scan).call(
+                request, newest: 12, withinMilliseconds: deadline.remainingMilliseconds)
+            return try CommittedBatches(response, of: partition, from: offset)
+        }
+    }
+}
+
+extension FetchRequest {
+    fileprivate init(committedOf partition: TopicPartition, from offset: Offset, byteCountMax: Int32) {
+        var (topic, place) = (FetchTopic(), FetchPartition())
+        (place.partition, place.fetchOffset) = (partition.partition.rawValue, offset.rawValue)
+        place.partitionMaxBytes = byteCountMax
+        (topic.topic, topic.partitions) = (partition.topic, [place])
+        self.init()
+        (maxWaitMs, minBytes, maxBytes, topics) = (0, 0, byteCountMax, [topic])
+        isolationLevel = IsolationLevel.readCommitted.rawValue
+    }
+}
+
+extension CommittedBatches {
+    fileprivate init(_ response: FetchResponse, of partition: TopicPartition, from offset: Offset) throws(ClientError) {
+        let answer = response.responses.first?.partitions.first
+        let code = answer?.errorCode ?? response.errorCode
+        guard code == 0 else { throw ClientError(code: code, "\(partition)") }
+        nextOffset = offset
+        if case .inline(let bytes)? = answer?.records {
+            var (all, filter) = (Batches(bytes), AbortFilter(answer?.abortedTransactions ?? []))
+            // The size limit may have cut the last batch short.
+            while let batch = try? all.next() {
+                if filter.takes(batch) { batches.append(batch) }
+                nextOffset = max(nextOffset, batch.header.nextOffset)
+            }
+            byteCount = bytes.count
+        }
+        // Compaction has left nothing from the offset on.
+        if byteCount == 0, let answer { nextOffset = Offset(answer.lastStableOffset) }
+        guard nextOffset > offset else {
+            throw ClientError(.rpc(.unavailable), "\(partition) has nothing at offset \(offset)", isRetriable: true)
+        }
+    }
+}

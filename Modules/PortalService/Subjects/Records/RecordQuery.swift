@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import PortalAPI
+package import Primitives
+internal import RecordSearch
+
+/// Which records of a topic a person asks for. Without any condition, these are the latest ones.
+///
+/// - SeeAlso: docs/portal/records.md
+package struct RecordQuery: Sendable {
+    /// The whole key.
+    package var key: String?
+    /// A part of the key, of the value or of a header's value.
+    package var contains: String?
+    /// `name` or `name=value`.
+    package var header: String?
+    /// `customer.city` or `customer.city=Rome`.
+    package var field: String?
+    /// Both ends are included.
+    package var from, to: Timestamp?
+    package var partition: Int32?
+    /// The offset at which the scan begins, in each partition.
+    package var offset: Int64?
+    /// Nil for the oldest first if the query says where to begin, and else for the newest first.
+    package var order: RecordOrder?
+    /// The `end` of an earlier scan, to get only what has arrived since.
+    package var after: String?
+    /// The `next` of an earlier scan with the same conditions.
+    package var cursor: String?
+    package var count = 50
+    /// Whether long texts stay whole.
+    package var isWhole = false
+
+    package init() {}
+
+    /// The conditions on the content, by their names in the API.
+    package var conditions: [(name: String, text: String)] {
+        [("key", key), ("contains", contains), ("header", header), ("field", field)]
+            .compactMap { name, text in text.map { (name, $0) } }
+    }
+
+    package var isNewestFirst: Bool { order.map { $0 == .newest } ?? (from == nil && offset == nil && after == nil) }
+
+    var filter: RecordFilter { RecordFilter(key: key, text: contains, header: header, field: field) }
+}
+
+/// What one scan has found. It stops when it has enough records, and at its limits of time and bytes.
+package struct FoundRecords: Sendable {
+    package var records: [SeenRecord] = []
+    /// Where the scan goes on; nil if it has looked at everything.
+    package var next: String?
+    /// Where the topic ended when the scan began.
+    package var end = ""
+    /// The offsets that this scan has passed, and those that are left. Not every offset has a record.
+    package var scannedCount: Int64 = 0
+    package var remainingCount: Int64 = 0
+    package var partitionCount = 0
+    /// Why records may be missing or undecoded, in sentences.
+    package var warnings: [String] = []
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import MyelinClient
+internal import Primitives
+internal import RecordSearch
+internal import Tenancy
+
+/// The offsets that a query covers in each partition.
+struct ScanBounds {
+    /// Keeps a position, which has an offset for each partition, short enough for an address.
+    private static let partitionCountMax = 1_000
+    /// Producers set the timestamps, so a record of a period may lie behind the first record that is later than it.
+    private static let disorderOffsetCount: Int64 = 10_000
+
+    private(set) var ranges: [(partition: TopicPartition, offsets: Range<Offset>)] = []
+    /// The last stable offsets.
+    let end: ScanPosition
+    /// Of the whole topic.
+    let partitionCount: Int
+    private(set) var warnings: [String] = []
+
+    init(of topic: String, _ query: RecordQuery, client: MyelinClient) async throws {
+        let (cursor, after) = (try Self.position(query.cursor, "cursor"), try Self.position(query.after, "after"))
+        let all = try await client.partitions(of: topic, withinMilliseconds: RecordScan.callMilliseconds)
+        let partitions = try Self.partitions(of: query, among: all)
+        partitionCount = all.count
+        if query.partition == nil, partitions.count < all.count {
+            warnings = ["Only the first \(partitions.count) partitions were read. Choose a partition to read another."]
+        }
+        func offsets(at place: OffsetPlace?) async throws -> [TopicPartition: Offset] {
+            guard let place else { return [:] }
+            return try await client.offsets(
+                of: partitions, at: place, isolationLevel: .readCommitted,
+                withinMilliseconds: RecordScan.callMilliseconds)
+        }
+        let (starts, ends) = (try await offsets(at: .earliest), try await offsets(at: .latest))
+        let firsts = try await offsets(at: query.from.map { .at(max($0, Timestamp(0))) })
+        let laters = try await offsets(at: query.to.map { .at(Timestamp(max($0.rawValue + 1, 0))) })
+        end = ScanPosition(partitions.map { ends[$0] ?? .zero })
+        for (index, partition) in partitions.enumerated() {
+            var (lower, upper) = (starts[partition] ?? .zero, end.offsets[index])
+            if query.from != nil { lower = max(lower, firsts[partition] ?? upper) }
+            if let later = laters[partition] { upper = min(upper, later + Self.disorderOffsetCount) }
+            // A position lacks the partitions that were added since. They began at offset 0.
+            func offset(of position: ScanPosition) -> Offset { position.offsets.dropFirst(index).first ?? .zero }
+            lower = max(lower, after.map(offset) ?? lower)
+            if query.isNewestFirst {
+                let first = query.offset.map { Offset(min($0, .max - 1)).next }
+                upper = min(upper, first ?? upper, cursor.map(offset) ?? upper)
+                lower = min(lower, upper)
+            } else {
+                lower = min(max(lower, Offset(query.offset ?? 0), cursor.map(offset) ?? lower), upper)
+            }
+            ranges.append((partition, lower..<upper))
+        }
+    }
+
+    private static func partitions(of query: RecordQuery, among all: [TopicPartition]) throws -> [TopicPartition] {
+        guard let index = query.partition.map(Int.init) else { return Array(all.prefix(partitionCountMax)) }
+        guard all.indices.contains(index) else {
+            throw TenancyRefusal.invalid(
+                field: "partition", "has to be a number from 0 to \(all.count - 1)", validValue: "0")
+        }
+        return [all[index]]
+    }
+
+    private static func position(_ text: String?, _ field: String) throws -> ScanPosition? {
+        guard let text else { return nil }
+        guard let position = ScanPosition(text) else {
+            throw TenancyRefusal.invalid(field: field, "is not a position that a scan has given", validValue: "")
+        }
+        return position
+    }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import MyelinClient
+package import PortalAPI
+internal import Primitives
+internal import RecordBatch
+package import SchemaRegistry
+package import Tenancy
+package import Text
+internal import WireProtocol
+
+/// The latest schema of a topic's keys or values, by which new records are written.
+package struct WritingSchema: Sendable {
+    package let version: SchemaVersion
+    package let schema: ParsedSchema
+
+    package var example: JSONValue { schema.example(at: .now) }
+
+    /// The bytes of a value that is written as JSON, as Confluent's serializers make them.
+    func encoded(_ text: String, as part: RecordPart) throws(TenancyRefusal) -> SharedBytes {
+        let value: JSONValue
+        do {
+            value = try JSONValue(parsing: text.utf8.trimmingPrefix([0xef, 0xbb, 0xbf]))
+        } catch {
+            // A key is mostly a plain string, which people write without quotation marks.
+            guard part == .key else { throw .invalid(field: "value", "is not valid JSON: \(error)", validValue: "") }
+            value = .string(text)
+        }
+        do {
+            return try encoded(value)
+        } catch {
+            if part == .key, let bytes = try? encoded(.string(text)) { return bytes }
+            throw .invalid(
+                field: part.rawValue, "does not fit version \(version.number) of the schema: \(error)", validValue: "")
+        }
+    }
+
+    private func encoded(_ value: JSONValue) throws(ParseError) -> SharedBytes {
+        var decimalStrings = DecimalStrings.numbers
+        let payload = try schema.payload(ofPlain: value, decimalStrings: &decimalStrings)
+        return SharedBytes(SchemaTag.id(version.id).bytes + payload)
+    }
+}
+
+extension SelfService {
+    /// The latest schemas of a topic. A part without one is left out.
+    package func writingSchemas(of topic: OwnedTopic, for account: Account) async throws -> [RecordPart: WritingSchema]
+    {
+        let registry = try registry(of: topic, for: account)
+        try registry.environment.requireAnswers()
+        return try await registry.environment.askRegistry {
+            var schemas: [RecordPart: WritingSchema] = [:]
+            guard try await registry.environment.hasRegistry() else { return schemas }
+            for part in RecordPart.allCases {
+                guard let version = try await registry.subject(part, of: topic.name, recent: 1).recent.first else {
+                    continue
+                }
+                schemas[part] = WritingSchema(version: version, schema: try await registry.parseOwn(version))
+            }
+            return schemas
+        }
+    }
+
+    /// Refuses unless the account may send records to the topic.
+    package func requireSender(to topic: OwnedTopic, _ account: Account) async throws {
+        try await store.read { try $0.requireSender(to: topic, account) }
+    }
+
+    package func maySend(to topic: OwnedTopic, _ account: Account) async throws -> Bool {
+        do {
+            try await requireSender(to: topic, account)
+            return true
+        } catch is TenancyRefusal {
+            return false
+        }
+    }
+
+    /// Writes one record, encoded by the topic's latest schemas.
+    package func send(
+        _ new: NewRecord, to name: String, in environment: String? = nil, by account: Account
+    ) async throws -> SentRecord {
+        let topic = try await currentEntry(of: name, in: environment, for: account).topic
+        try await requireSender(to: topic, account)
+        guard (new.value == nil) == (new.isTombstone == true) else {
+            let rule = new.value == nil ? "is needed, unless the record is a tombstone" : "cannot be in a tombstone"
+            throw TenancyRefusal.invalid(field: "value", rule, validValue: "")
+        }
+        let schemas = try await writingSchemas(of: topic, for: account)
+        func bytes(_ text: String?, _ part: RecordPart) throws -> SharedBytes? {
+            try text.map { try schemas[part]?.encoded($0, as: part) ?? SharedBytes($0) }
+        }
+        let headers = (new.headers ?? [:]).sorted { $0.key < $1.key }
+        let record = ProducerRecord(
+            topic: name, key: try bytes(new.key, .key), value: try bytes(new.value, .value),
+            headers: headers.map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
+        let position = try await self.environment(topic.environment).produce(record)
+        return SentRecord(partition: position.partition.partition.rawValue, offset: position.offset?.rawValue ?? -1)
+    }
+}
+
+extension ClusterEnvironment {
+    fileprivate func produce(_ record: ProducerRecord) async throws -> RecordPosition {
+        var settings = ProducerSettings()
+        (settings.deliveryMillisecondsMax, settings.requestMilliseconds) = (10_000, 5_000)
+        // The key's partition depends on how many the topic has now.
+        _ = try await client.partitions(of: record.topic, withinMilliseconds: RecordScan.callMilliseconds)
+        let producer = Producer(client, settings: settings)
+        do throws(ClientError) {
+            let position = try await producer.produce(record)
+            await producer.close()
+            return position
+        } catch {
+            await producer.abandon()
+            guard case .refused = error.reason, !error.isRetriable else { throw error }
+            throw TenancyRefusal.invalid(
+                field: "value", "was refused by the broker: \(error.invalidRecords[0] ?? error.message)", validValue: ""
+            )
+        }
+    }
+}
+
+extension StoredRows {
+    /// A developer may send what an application of the same tenant may. The portal writes with its own rights, so the
+    /// rules that stop applications during a retirement do not stop it.
+    fileprivate func requireSender(to topic: OwnedTopic, _ account: Account) throws {
+        let writers = try access(to: topic).filter { $0.operation == .write && $0.state == .ready }
+        let tenants = [topic.tenant] + writers.map { String($0.application.prefix { $0 != "." }) }
+        guard try tenants.contains(where: { try role(of: account, in: $0) ?? .viewer >= .developer }) else {
+            throw TenancyRefusal.forbidden(needs: "the role 'developer' in a tenant that may write to '\(topic.name)'")
+        }
+        let step = try retirements(of: topic.name, in: topic.environment).last?.step ?? .kept
+        guard topic.state != .removing, ![.readOnly, .hidden, .archiving, .restoring].contains(step) else {
+            throw TenancyRefusal.conflict(
+                "topic '\(topic.name)' takes no records, because it is being retired or deleted")
+        }
+    }
+}

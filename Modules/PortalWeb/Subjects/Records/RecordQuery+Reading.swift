@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+internal import Text
+internal import Transport
+
+extension [Parameter] {
+    /// What selects records, in the API and in the addresses of pages.
+    static let recordQuery: [Parameter] = [
+        Parameter(name: "key", meaning: "The whole key"),
+        Parameter(name: "contains", meaning: "A part of the key, the value or a header's value, in any letter case"),
+        Parameter(name: "field", meaning: "A field of the value, as `customer.city=Rome`"),
+        Parameter(name: "header", meaning: "A header, as `name` or `name=value`"),
+        Parameter(
+            name: "from", meaning: "The earliest timestamp: an ISO time, a date, epoch milliseconds, or an age as `2h`"),
+        Parameter(name: "to", meaning: "The latest timestamp, which is included; written as `from`"),
+        Parameter(name: "partition", meaning: "Only this partition", schema: ["type": "integer", "minimum": 0]),
+        Parameter(name: "offset", meaning: "The offset to begin at", schema: ["type": "integer", "minimum": 0]),
+        Parameter(
+            "order", RecordOrder.self,
+            meaning: "Which come first. Absent: the oldest with `from`, `offset` or `after`, and else the newest"),
+        Parameter(name: "after", meaning: "`end` of an earlier answer: only what has arrived since"),
+        Parameter(name: "cursor", meaning: "`next` of the part before, with the same other parameters"),
+    ]
+}
+
+extension RecordQuery {
+    /// - Parameter text: Gives a parameter by its name; nil if it is absent or empty.
+    init(reading text: (String) -> String?) throws {
+        self.init()
+        (key, contains, field, header) = (text("key"), text("contains"), text("field"), text("header"))
+        (after, cursor) = (text("after"), text("cursor"))
+        from = try text("from").map { try Self.period($0, "from").lowerBound }
+        to = try text("to").map { try Self.period($0, "to").upperBound }
+        partition = try text("partition").map { try Self.number($0, "partition") }
+        offset = try text("offset").map { try Self.number($0, "offset") }
+        order = try text("order").map {
+            guard let order = RecordOrder(rawValue: $0.lowercased()) else {
+                throw TenancyRefusal.invalid(field: "order", "has to be newest or oldest", validValue: "newest")
+            }
+            return order
+        }
+    }
+
+    /// Reads the query of an address. As in a form, a plus sign stands for a space.
+    init(query: String?) throws {
+        var values: [String: String] = [:]
+        for pair in (query ?? "").split(separator: "&").map({ $0.split(separator: "=", maxSplits: 1) })
+        where pair.count == 2 {
+            let text = pair[1].replacing("+", with: " ")
+            values[String(pair[0])] = String(text).percentDecoded ?? String(text)
+        }
+        try self.init { values[$0] }
+    }
+
+    /// A partition or an offset, perhaps with separators of thousands.
+    static func number<Number: FixedWidthInteger>(_ text: String, _ field: String) throws -> Number {
+        guard let number = Words.number(text, digitCount: 0, unit: " ").flatMap(Number.init(exactly:)) else {
+            throw TenancyRefusal.invalid(field: field, "has to be a whole number, 0 or more", validValue: "")
+        }
+        return number
+    }
+
+    /// The first and the last millisecond of a date; both are the same for a time.
+    private static func period(_ text: String, _ field: String) throws -> ClosedRange<Timestamp> {
+        let words = text.split(whereSeparator: \.isWhitespace).filter { $0.uppercased() != "UTC" }
+        let whole = words.joined(separator: " ")
+        // A plus sign of a time zone that the client did not encode has arrived as a space.
+        let zoned = words.dropLast().joined(separator: " ") + "+" + (words.last?.trimmingPrefix("+") ?? "")
+        guard let time = Text.TimeText.parse(whole) ?? Text.TimeText.parse(zoned) ?? epoch(whole) ?? age(words.joined())
+        else {
+            throw TenancyRefusal.invalid(
+                field: field, "is not a time such as 2027-01-31 14:30, or an age such as 2h", validValue: "")
+        }
+        let isDate = Text.TimeText.parts(of: whole).map { $0.clockNanoseconds == nil } ?? false
+        return time...time.advanced(byMilliseconds: isDate ? 86_399_999 : 0)
+    }
+
+    /// Ten digits are seconds, since as milliseconds they would be in early 1970.
+    private static func epoch(_ text: String) -> Timestamp? {
+        guard let number = Int64(text), (0..<1 << 53).contains(number) else { return nil }
+        return Timestamp(text.count == 10 ? number * 1_000 : number)
+    }
+
+    /// `15m`, `2 hours ago`
+    private static func age(_ text: String) -> Timestamp? {
+        let units: [(name: String, seconds: Int64)] = [
+            ("seconds", 1), ("minutes", 60), ("hours", 3_600), ("days", 86_400),
+        ]
+        let word = text.drop(while: \.isNumber).lowercased().replacing("ago", with: "")
+        guard let count = Int32(text.prefix(while: \.isNumber)), !word.isEmpty,
+            let unit = units.first(where: { $0.name.hasPrefix(word) })
+        else { return nil }
+        return Timestamp.now.advanced(byMilliseconds: -1_000 * Int64(count) * unit.seconds)
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Bytes as people read them. Text stays as it is. In anything else, each byte outside of printable ASCII is `\xNN`, so
+/// that the words inside can still be read and found.
+package enum ByteText {
+    private static let backslash = UInt8(ascii: "\\")
+
+    /// Whether the bytes are UTF-8 without control characters other than tabs and line ends.
+    package static func isText(_ bytes: [UInt8]) -> Bool {
+        bytes.allSatisfy { $0 >= 0x20 || $0 == 0x09 || $0 == 0x0a || $0 == 0x0d }
+            && String(validating: bytes, as: UTF8.self) != nil
+    }
+
+    package static func escaped(_ bytes: [UInt8]) -> String {
+        let digits = Array("0123456789abcdef".utf8)
+        var text: [UInt8] = []
+        for byte in bytes {
+            if (0x20..<0x7f).contains(byte), byte != backslash {
+                text.append(byte)
+            } else {
+                text += [backslash, UInt8(ascii: "x"), digits[Int(byte >> 4)], digits[Int(byte & 0xf)]]
+            }
+        }
+        return String(decoding: text, as: UTF8.self)
+    }
+
+    /// The bytes that `escaped` turns into this text.
+    package static func unescaped(_ text: String) -> [UInt8] {
+        var (rest, bytes) = (Array(text.utf8)[...], [UInt8]())
+        while let first = rest.first {
+            let isEscape = rest.count >= 4 && rest.starts(with: [backslash, UInt8(ascii: "x")])
+            let byte = isEscape ? UInt8(String(decoding: rest.dropFirst(2).prefix(2), as: UTF8.self), radix: 16) : nil
+            bytes.append(byte ?? first)
+            rest = rest.dropFirst(byte == nil ? 1 : 4)
+        }
+        return bytes
+    }
+}

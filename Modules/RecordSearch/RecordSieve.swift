@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import RecordBatch
+internal import SchemaRegistry
+internal import Text
+
+/// Finds the records that match a filter in fetched batches.
+///
+/// It allocates nothing for a record that it rejects by its bytes. A record that matches as it is stored is only a
+/// candidate: the caller confirms that it also matches as the person sees it, so that a masked value is never found.
+package struct RecordSieve: Sendable {
+    /// How far the sieve has come.
+    package struct Progress: Sendable {
+        /// The offsets that have not been looked at.
+        package var rest: Range<Offset>
+        /// In the order of the scan.
+        package var hits: [Record] = []
+        package var hitByteCount = 0
+        /// The timestamp of the last record that was looked at.
+        package var time: Timestamp?
+        /// The first offsets of batches that were skipped, because they are damaged or expand too far.
+        package var unreadable: [Offset] = []
+        /// Set if the sieve has stopped before a record whose schema it needs.
+        package var missing: RecordSchemas.Missing?
+
+        package init(rest: Range<Offset>) { self.rest = rest }
+    }
+
+    private let filter: RecordFilter
+    private let period: ClosedRange<Timestamp>
+    private let isBackward: Bool
+    package var schemas = RecordSchemas()
+
+    package init(filter: RecordFilter, period: ClosedRange<Timestamp>, isBackward: Bool) {
+        (self.filter, self.period, self.isBackward) = (filter, period, isBackward)
+    }
+
+    /// Looks at the records of `progress.rest`, until none is left, a schema is missing or `isEnough` says so.
+    ///
+    /// - Parameters:
+    ///   - batches: All committed batches of these offsets, ascending.
+    ///   - confirms: Asked for each candidate.
+    ///   - isEnough: Asked after each hit, and now and then between them.
+    package func sift(
+        _ batches: [Batch], _ progress: inout Progress, confirms: (Record) -> Bool, isEnough: (Progress) -> Bool
+    ) {
+        let decompressor = Decompressor()
+        progress.missing = nil
+        for batch in isBackward ? batches.reversed() : batches {
+            guard progress.rest.overlaps(batch.header.baseOffset..<batch.header.nextOffset) else { continue }
+            do {
+                guard try sift(batch, decompressor, &progress, confirms, isEnough) else { return }
+            } catch {
+                progress.unreadable.append(batch.header.baseOffset)
+                pass(isBackward ? batch.header.baseOffset : batch.header.lastOffset, &progress)
+            }
+        }
+        pass(isBackward ? progress.rest.lowerBound : progress.rest.upperBound, &progress)
+    }
+
+    /// - Returns: Whether to go on with the next batch.
+    private func sift(
+        _ batch: Batch, _ decompressor: Decompressor, _ progress: inout Progress, _ confirms: (Record) -> Bool,
+        _ isEnough: (Progress) -> Bool
+    ) throws -> Bool {
+        // Compaction leaves a producer's last batch without records.
+        guard batch.header.recordCount > 0 else { return true }
+        try batch.verifyChecksum()
+        guard let codec = batch.header.codec else { throw RecordsError.unknownCodec(batch.header.attributes) }
+        let records = try decompressor.decompress(batch.payload, codec: codec)
+        var positions = try RecordSlices.positions(in: records)
+        if isBackward { positions.reverse() }
+        for (index, position) in positions.enumerated() {
+            let record = try RecordSlices(at: position, in: records, of: batch.header)
+            guard progress.rest.contains(record.offset) else { continue }
+            let isCandidate = period.contains(record.timestamp) && matches(record, missing: &progress.missing)
+            guard progress.missing == nil else { return false }
+            pass(record.offset, &progress)
+            progress.time = record.timestamp
+            if isCandidate, case let hit = record.copied, confirms(hit) {
+                progress.hits.append(hit)
+                progress.hitByteCount += hit.contentByteCount
+            }
+            if isCandidate || index % 64 == 63, isEnough(progress) { return false }
+        }
+        return true
+    }
+
+    /// - Parameter missing: Set if a schema is needed to decide, or to show the record.
+    private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?) -> Bool {
+        let matches = filter.matches(headers: record.headers) { part in
+            missing = missing ?? schemas.missing(for: part, of: record)
+            let decoded = schemas.decoded(part, record[part], headers: record.headers)
+            return decoded.map { SharedBytes($0.value.text) } ?? record[part]
+        }
+        if matches {
+            missing = schemas.missing(for: .value, of: record) ?? schemas.missing(for: .key, of: record)
+        }
+        return matches
+    }
+
+    /// Takes an offset, and all that the scan meets before it, out of the rest.
+    private func pass(_ offset: Offset, _ progress: inout Progress) {
+        let (lower, upper) = (progress.rest.lowerBound, progress.rest.upperBound)
+        progress.rest = isBackward ? lower..<max(lower, offset) : min(offset.next, upper)..<upper
+    }
+}
