@@ -2,7 +2,6 @@
 """The platform's own topics get their replicas as a cluster grows, so that its first broker can be lost."""
 
 import json
-import time
 
 from confluent_kafka.admin import AdminClient, ConfigResource
 from portal import PASSWORD, Account
@@ -44,7 +43,6 @@ def test_accounts_and_schemas_outlive_the_broker_that_a_cluster_began_with(own_c
 
     cluster.tool("add-broker")
     cluster.tool("add-broker")
-    grown = time.monotonic()
     cluster.until("the doctor warns", lambda: short_of_replicas(cluster) == TOPICS)
     cluster.myelin("config", "alter", "--broker", "all", "--set", "myelin.balance.interval.ms=1000")
     for topic in TOPICS:
@@ -52,8 +50,7 @@ def test_accounts_and_schemas_outlive_the_broker_that_a_cluster_began_with(own_c
     cluster.until("two replicas have to acknowledge", lambda: in_sync_minimums(cluster) == ["2", "2"])
     assert short_of_replicas(cluster) == []
 
-    # The portal asks every 10 s which brokers there are.
-    time.sleep(max(0.0, grown + 25 - time.monotonic()))
+    cluster.until("the portal knows all brokers", lambda: len(ann.get("cluster").json()["brokers"]) == 3)
     cluster.kill("broker", 1)
     cluster.until("other brokers lead", lambda: all(cluster.leader(topic) != 1 for topic in TOPICS))
     registry = registry_of(cluster, 2)

@@ -25,6 +25,12 @@ package struct ClusterHealth: Sendable {
     /// What a topic's partitions lack; nil if every replica is in sync, or if no broker `answers`.
     package func impairment(of topic: String) -> TopicHealth? { impairedTopics[topic] }
 
+    /// Ascending by id.
+    package var answeringBrokers: [Int] {
+        let silent = info.silentBrokers
+        return info.brokers.filter { !silent.contains($0.nodeID) }.map { Int($0.nodeID.rawValue) }
+    }
+
     /// The heading and the summary, for a banner or a notice; nil while the cluster is healthy.
     package var warning: String? { state == .healthy ? nil : "The cluster \(environment) is \(state). \(summary)" }
 }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
+internal import PortalService
+
 /// A tab of the pages for platform administrators.
 enum AdminTab: String, CaseIterable, Sendable {
     case clusters = "Clusters"
@@ -15,14 +18,14 @@ enum AdminTab: String, CaseIterable, Sendable {
     var path: PagePath {
         switch self {
         case .clusters: .admin
-        case .risks: PagePath("admin", "risks")
-        case .teams: PagePath("admin", "teams")
+        case .risks: .risks
+        case .teams: .quotas
         case .accounts: .accounts
-        case .policies: PagePath("admin", "policies")
-        case .accessRules: PagePath("admin", "access-rules")
+        case .policies: .policies
+        case .accessRules: .accessRules
         case .prices: .priceBook
         case .costCentres: PagePath("admin", "cost-centres")
-        case .audit: PagePath("admin", "audit")
+        case .audit: .auditLog
         }
     }
 
@@ -35,6 +38,29 @@ enum AdminTab: String, CaseIterable, Sendable {
     }
 }
 
+extension PortalPages {
+    /// A link to the page in each environment, with the state of its cluster; nil if there is only one.
+    func environmentChoice(_ visit: Visit) throws -> Tiles? {
+        guard service.environments.count > 1 else { return nil }
+        let shown = try service.environment(visit.environment).name
+        return Tiles(
+            service.health.map { health in
+                Fact(
+                    fact: health.environment == shown ? "Shown below" : "Environment", figure: health.environment,
+                    meaning: health.state.rawValue, isWarning: health.state != .healthy,
+                    detailsHref: href(visit.path, in: health.environment))
+            })
+    }
+
+    /// Stands in for a survey that is still running, and fetches its result.
+    func surveying(_ id: String, at path: PagePath, _ part: (any PageContent)?) -> Refreshing {
+        Refreshing(
+            id: id, from: part == nil ? path : nil, everySeconds: 2,
+            part ?? Callout("The portal is still looking. This takes a moment in a large cluster."))
+    }
+}
+
 extension PagePath {
-    static let admin = PagePath("admin")
+    /// The address in the environment that the request names.
+    func inEnvironment(of visit: Visit) -> PagePath { with("environment", visit.environment) }
 }

@@ -1,6 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalService
+
 extension Subject {
     /// The clusters' health, and what platform administrators decide for all teams.
-    static let platform = Subject()
+    static let platform = Subject(
+        routes: \.platformRoutes,
+        pages: { $0.clusterPages + $0.riskPages + $0.quotaPages + $0.policyPages + $0.driftPages + $0.auditPages },
+        jobs: [.healthNotices])
+}
+
+extension PagePath {
+    static let admin = PagePath("admin")
+    static let risks = PagePath("admin", "risks")
+    static func replicas(of topic: String) -> PagePath { PagePath("admin", "risks", topic) }
+    static let quotas = PagePath("admin", "teams")
+    static func quota(of team: String) -> PagePath { PagePath("admin", "teams", team, "quota") }
+    static let defaultQuota = PagePath("admin", "default-quota")
+    static let policies = PagePath("admin", "policies")
+    static let newPolicy = PagePath("admin", "policies", "new")
+    static func editPolicy(_ policy: String) -> PagePath { PagePath("admin", "policies", policy, "edit") }
+    static func removePolicy(_ policy: String) -> PagePath { PagePath("admin", "policies", policy, "remove") }
+    static let accessRules = PagePath("admin", "access-rules")
+    static func repairRules(of team: String) -> PagePath { PagePath("admin", "access-rules", team, "repair") }
+    static let auditLog = PagePath("admin", "audit")
 }

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var auditPages: [PageRoute] { [.get(.auditLog, showAudit)] }
+
+    @Sendable private func showAudit(_ visit: Visit) async throws -> PageAnswer {
+        var filters = Self.auditFilters(visit.values)
+        var page: Page<AuditRecordView>? = Page(items: [], next: nil)
+        do {
+            page = try await service.auditRecords(
+                AuditQuery(visit.values.filled), in: visit.environment, before: Int(visit.values["before"]), atMost: 50,
+                for: visit.account)
+        } catch TenancyRefusal.invalid(let field, let message, _) where field != "environment" {
+            for index in filters.indices where filters[index].name == field { filters[index].error = Words.sentence(message) }
+        }
+        guard let page else {
+            let advice = Callout("This cluster keeps no audit log. Start its brokers with myelin.audit.enable=true.", .warning)
+            return .page(AdminTab.audit.page([try environmentChoice(visit), advice]))
+        }
+        // A new search begins with the newest record.
+        var filterValues = FormValues("")
+        filterValues["environment"] = visit.values["environment"]
+        let list = ListView(
+            ListQuery(.auditLog, filterValues), columns: [.text("Time"), .text("Who"), .text("What"), .text("About")],
+            rows: page.items.map { $0.row(visit) }, filters: filters,
+            empty: page.next == nil ? "No record fits." : "No record fits so far. There are older ones.")
+        let older = page.next.map { next in
+            let search = filters.reduce(PagePath.auditLog.inEnvironment(of: visit)) { $0.with($1.name, visit.values.filled($1.name)) }
+            return Callout("", link: PageLink("Older records", search.with("before", next)))
+        }
+        return .page(AdminTab.audit.page([try environmentChoice(visit), list, older]))
+    }
+
+    private static func auditFilters(_ values: FormValues) -> [FormField] {
+        let days = [("since", "From"), ("until", "Until")].map { name, label in
+            FormField(name: name, label: label, value: values[name], input: "date")
+        }
+        let choices: [FormField] = [
+            .choice("outcome", "Outcome", values["outcome"], [("", "any")] + AuditQuery.outcomes.map { ($0, $0) }),
+            .choice("source", "Where", values["source"], [("", "anywhere"), ("portal", "in the portal")]),
+        ]
+        let texts: [FormField] = [.text("user", "Who", values), .text("action", "What", values), .text("resource", "About", values)]
+        return texts + choices + days
+    }
+}
+
+extension AuditRecordView {
+    fileprivate func row(_ visit: Visit) -> [TableView.Cell] {
+        // The link names the account, so that it leaves out other accounts that had the address.
+        let own = PagePath.auditLog.inEnvironment(of: visit).with("user", accountID ?? user)
+        let account = accountCreatedAt.map { "account of \(TimeText($0.timestamp).exact)" }
+        let origin = [account, host.isEmpty ? nil : "from \(host)"].compactMap(\.self).joined(separator: ", ")
+        let repeats = count > 1 ? [Tag("\(count) times")] : []
+        return [
+            .init(String(time.text.dropFirst(11).prefix(8)) + " UTC", note: Words.date(time.timestamp)),
+            .init(
+                user.isEmpty ? "unknown" : user, note: origin, href: user.isEmpty ? nil : own,
+                tags: isFormerAccount ? [Tag("deleted account")] : []),
+            .init(action, note: detail, tags: (outcome == "done" ? [] : [Tag(outcome, .warning)]) + repeats),
+            .init(resources.joined(separator: ", ")),
+        ]
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+
+extension PortalPages {
+    var clusterPages: [PageRoute] { [.get(.admin, showCluster)] }
+
+    @Sendable private func showCluster(_ visit: Visit) async throws -> PageAnswer {
+        let cluster = try await service.cluster(visit.environment, for: visit.account)
+        let parts = Stack([try environmentChoice(visit), cluster.tiles, cluster.findingsPanel, cluster.brokersPanel, cluster.controllersPanel])
+        let source = PagePath.admin.inEnvironment(of: visit)
+        return .page(AdminTab.clusters.page([Refreshing(id: "cluster", from: source, everySeconds: 10, parts)]))
+    }
+}
+
+extension ClusterView {
+    private typealias Cell = TableView.Cell
+
+    fileprivate var tiles: Tiles {
+        let upCount = brokers.count { $0.startedAt != nil }
+        let isKnown = upCount > 0
+        let partitions =
+            offlineCount > 0
+            ? "\(offlineCount) offline" : underReplicatedCount > 0 ? "\(underReplicatedCount) under-replicated" : "all in sync"
+        return Tiles([
+            Fact(
+                fact: "Cluster \(health.environment)", figure: health.state.rawValue.capitalizedWord,
+                meaning: "seen so since \(TimeText(health.since.timestamp).exact)", isWarning: health.state != .healthy),
+            Fact(
+                fact: "Brokers", figure: "\(upCount) of \(brokers.count)", meaning: "answer",
+                isWarning: upCount < brokers.count),
+            Fact(
+                fact: "Partitions", figure: Words.grouped(Int64(partitionCount)),
+                meaning: isKnown ? partitions : "state not known", isWarning: underReplicatedCount > 0),
+            Fact(
+                fact: "Stored", figure: isKnown ? Words.size(brokers.compactMap(\.storedBytes).reduce(0, +)) : "–",
+                meaning: "in \(Words.count(Int64(topicCount), "topic")), with all replicas"),
+        ])
+    }
+
+    fileprivate var findingsPanel: Panel {
+        guard let findings, let examinedAt else { return Panel("Findings", text: "The doctor is still looking.", []) }
+        let rows = findings.map { finding -> [Cell] in
+            let tone: Tone = finding.severity == "info" ? .neutral : finding.severity == "warning" ? .warning : .bad
+            return [
+                Cell(finding.subject.capitalizedWord, tags: [Tag(finding.severity, tone)]),
+                Cell(Words.sentence(finding.summary), note: finding.remedy),
+                Cell(finding.command, isCode: true, isCopyable: !finding.command.isEmpty),
+            ]
+        }
+        let when = TimeText(examinedAt.timestamp).ago
+        return Panel(
+            "Findings", text: findings.isEmpty ? "The doctor found nothing \(when)." : "What the doctor found \(when).",
+            [TableView(columns: [.text("About"), .text("Finding and remedy"), .text("Command")], rows: rows)])
+    }
+
+    fileprivate var brokersPanel: Panel {
+        let rows = brokers.map { broker -> [Cell] in
+            let place = [broker.address, broker.rack.isEmpty ? "" : "rack \(broker.rack)"].filter { !$0.isEmpty }
+            let started = broker.startedAt.map { "started \(TimeText($0.timestamp).ago)" }
+            return [
+                Cell("Broker \(broker.id)", note: place.joined(separator: ", "), tags: [broker.state.tag]),
+                Cell(broker.version.isEmpty ? "–" : broker.version, note: started), Cell("\(broker.leaderCount)"),
+                Cell("\(broker.inSyncCount) of \(broker.replicaCount)", isWarning: broker.inSyncCount < broker.replicaCount),
+                Cell(broker.storedBytes.map(Words.size) ?? "–"), Cell(broker.freeBytes.map(Words.size) ?? "–"),
+            ]
+        }
+        let columns: [TableView.Column] = [
+            .text("Broker"), .text("Version"), .figure("Leads"), .figure("Replicas in sync"), .figure("Stored"),
+            .figure("Free"),
+        ]
+        return Panel("Brokers", text: rows.isEmpty ? "None has answered yet." : nil, [TableView(columns: columns, rows: rows)])
+    }
+
+    fileprivate var controllersPanel: Panel? {
+        let rows = controllers.map { controller -> [Cell] in
+            let tone: Tone = controller.state == .active ? .good : controller.state == .following ? .neutral : .warning
+            return [
+                Cell("Controller \(controller.id)", note: controller.address, tags: [Tag(controller.state.rawValue, tone)]),
+                Cell(controller.lag.map { Words.count($0, "record") } ?? "–"),
+            ]
+        }
+        return TableView(["Controller", "Behind by"], rows: rows).map { Panel("Controllers", [$0]) }
+    }
+}
+
+extension BrokerView.State {
+    fileprivate var tag: Tag {
+        switch self {
+        case .running: Tag("running", .good)
+        case .draining, .stopping: Tag(rawValue, .warning)
+        case .fenced: Tag("down", .bad)
+        case .silent: Tag("no answer", .bad)
+        }
+    }
+}
+
+extension String {
+    fileprivate var capitalizedWord: String { prefix(1).uppercased() + dropFirst() }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+
+extension PortalPages {
+    var driftPages: [PageRoute] { [.get(.accessRules, showDrift), .post(.repairRules(of: ":team"), repairRules)] }
+
+    @Sendable private func showDrift(_ visit: Visit) async throws -> PageAnswer {
+        let drift = try await service.accessDrift(in: visit.environment, for: visit.account)
+        let list = drift.map { drift in
+            let (query, rows) = (ListQuery(visit), drift.value.flatMap { $0.rows(visit) })
+            return ListView(
+                query, columns: [.text("Application"), .text("Difference"), .text("Rule")], rows: query.page(of: rows),
+                total: rows.count, empty: "Every application has exactly the rules that it should have.")
+        }
+        let intro = Callout(
+            "The portal derives each application’s access rules from its team and its grants, and repairs those that drift within seconds. Rules that operators have added stay.")
+        let source = PagePath.accessRules.inEnvironment(of: visit)
+        return .page(AdminTab.accessRules.page([try environmentChoice(visit), intro, surveying("drift", at: source, list)]))
+    }
+
+    @Sendable private func repairRules(_ visit: Visit) async throws -> PageAnswer {
+        _ = try await service.accessRules(of: visit.part("team"), in: visit.environment, repairs: true, for: visit.account)
+        return .seeOther(PagePath.accessRules.inEnvironment(of: visit), .saved)
+    }
+}
+
+extension ApplicationRulesView {
+    /// One for each rule that differs or was repaired.
+    fileprivate func rows(_ visit: Visit) -> [[TableView.Cell]] {
+        typealias Cell = TableView.Cell
+        let team = String(application.prefix { $0 != "." })
+        let repair = PostButton(
+            csrf: visit.session.csrfToken, label: "Repair now", href: PagePath.repairRules(of: team).inEnvironment(of: visit),
+            subject: application)
+        let when = lastRepair.map { TimeText($0.repairedAt.timestamp).ago }
+        let log = PagePath.auditLog.inEnvironment(of: visit).with("user", application)
+        let differences: [(Cell, [String])] = [
+            (Cell("Missing", isWarning: true, button: repair), missing),
+            (Cell("Surplus", isWarning: true, button: repair), surplus),
+            (Cell("Waiting", note: "for a higher metadata level"), unsupported), (Cell("Added by an operator"), extra),
+            (Cell("Put back", note: when, href: log), lastRepair?.added ?? []),
+            (Cell("Taken away", note: when, href: log), lastRepair?.removed ?? []),
+        ]
+        let name = Cell(application, href: PagePath.application(application).inEnvironment(of: visit))
+        return differences.flatMap { difference, rules in rules.map { [name, difference, Cell($0)] } }
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    private typealias Cell = TableView.Cell
+
+    var quotaPages: [PageRoute] {
+        [
+            .get(.quotas, showTeams), .get(.quota(of: ":team"), showQuota), .post(.quota(of: ":team"), setQuota),
+            .get(.defaultQuota, showDefaultQuota), .post(.defaultQuota, setDefaultQuota),
+        ]
+    }
+
+    @Sendable private func showTeams(_ visit: Visit) async throws -> PageAnswer {
+        let query = ListQuery(visit)
+        let (teams, total) = try await service.allTenants(
+            containing: visit.values["team"], from: query.start, atMost: query.count, for: visit.account)
+        let rows = teams.map { team, admins -> [Cell] in
+            let slowed = team.slowedTo.map { "slowed to \(Words.size($0))/s by its budget" }
+            return [
+                Cell(team.name, note: team.costCentre.isEmpty ? nil : team.costCentre, href: .team(team.name)),
+                Cell(admins.isEmpty ? "none" : admins.joined(separator: ", "), isWarning: admins.isEmpty),
+                Cell(QuotaLimit.words(team.quota), note: slowed), Cell("Change quota", href: .quota(of: team.name)),
+            ]
+        }
+        let list = ListView(
+            query, columns: [.text("Team"), .text("Administrators"), .text("Quota"), .figure("Action")], rows: rows,
+            total: total, filters: [.text("team", "Name", visit.values)], empty: "There is no such team.")
+        let standard = Callout(
+            "New teams begin with this quota: \(QuotaLimit.words(try await service.defaultQuota())).",
+            link: PageLink("Change the default quota", .defaultQuota))
+        return .page(AdminTab.teams.page([standard, list]))
+    }
+
+    @Sendable private func showQuota(_ visit: Visit) async throws -> PageAnswer {
+        try visit.account.checkIsPlatformAdmin()
+        let team = try await service.tenant(visit.part("team"), for: visit.account)
+        return .page(PageView(quotaForm(of: team.name, QuotaLimit.values(team.quota), visit), at: .admin))
+    }
+
+    @Sendable private func setQuota(_ visit: Visit) async throws -> PageAnswer {
+        try visit.account.checkIsPlatformAdmin()
+        let team = try visit.part("team")
+        return try await submit(quotaForm(of: team, visit.values, visit), at: .admin) {
+            try await service.setQuota(QuotaLimit.quota(visit.values), of: team, by: visit.account)
+            return .seeOther(.quotas, .saved)
+        }
+    }
+
+    @Sendable private func showDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
+        try visit.account.checkIsPlatformAdmin()
+        return .page(PageView(quotaForm(of: nil, QuotaLimit.values(try await service.defaultQuota()), visit), at: .admin))
+    }
+
+    @Sendable private func setDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
+        try visit.account.checkIsPlatformAdmin()
+        return try await submit(quotaForm(of: nil, visit.values, visit), at: .admin) {
+            try await service.setDefaultQuota(QuotaLimit.quota(visit.values), by: visit.account)
+            return .seeOther(.quotas, .saved)
+        }
+    }
+
+    /// - Parameter team: nil for the default quota.
+    private func quotaForm(of team: String?, _ values: FormValues, _ visit: Visit) -> FormView {
+        let scope = team == nil ? "New teams begin with it; the others keep theirs." : "It holds in each environment."
+        return FormView(
+            heading: team.map { "Quota of \($0)" } ?? "Default quota", intro: "\(scope) An empty field means no limit.",
+            action: team.map(PagePath.quota) ?? .defaultQuota, csrf: visit.session.csrfToken,
+            groups: [.init(fields: QuotaLimit.all.map { .text($0.name, $0.label, values, help: $0.help) })], submit: "Save",
+            cancelHref: .quotas)
+    }
+}
+
+/// One limit of a quota as a field of a form.
+private struct QuotaLimit: Sendable {
+    static let all = [
+        QuotaLimit(
+            name: "produced", label: "Writing, in MB a second", help: "Above it, producers wait and lose nothing.",
+            unit: "MB/s", digitCount: 6, member: \.produced) { "writes \(Words.size($0))/s" },
+        QuotaLimit(
+            name: "consumed", label: "Reading, in MB a second", help: "Above it, consumers wait.", unit: "MB/s",
+            digitCount: 6, member: \.consumed) { "reads \(Words.size($0))/s" },
+        QuotaLimit(
+            name: "stored", label: "Storage, in GB", help: "One replica of each partition counts.", unit: "GB",
+            digitCount: 9, member: \.stored) { "stores \(Words.size($0))" },
+        QuotaLimit(name: "partitions", label: "Partitions", help: "Of all its topics.", unit: "partitions", digitCount: 0, member: \.partitions) {
+            Words.count($0, "partition")
+        },
+    ]
+
+    let name, label, help, unit: String
+    /// The decimals of the unit that make it exact, so that saving a form unchanged changes nothing.
+    let digitCount: Int
+    let member: any WritableKeyPath<TenantQuota, Int64?> & Sendable
+    let phrase: @Sendable (Int64) -> String
+
+    static func words(_ quota: TenantQuota?) -> String {
+        let phrases = all.compactMap { limit in quota?[keyPath: limit.member].map(limit.phrase) }
+        return phrases.isEmpty ? "no limit" : phrases.joined(separator: ", ")
+    }
+
+    static func values(_ quota: TenantQuota?) -> FormValues {
+        var values = FormValues("")
+        for limit in all { values[limit.name] = quota?[keyPath: limit.member].map(limit.decimal) ?? "" }
+        return values
+    }
+
+    static func quota(_ values: FormValues) throws -> TenantQuota {
+        var quota = TenantQuota()
+        for limit in all {
+            quota[keyPath: limit.member] = try values.number(
+                limit.name, digitCount: limit.digitCount, unit: limit.unit, in: 1...Int64.max,
+                else: "has to be a number of \(limit.unit) above 0, or empty for no limit")
+        }
+        return quota
+    }
+
+    private func decimal(_ number: Int64) -> String {
+        let digits = String(repeating: "0", count: max(0, digitCount + 1 - "\(number)".count)) + "\(number)"
+        var fraction = digits.suffix(digitCount)
+        while fraction.last == "0" { fraction.removeLast() }
+        return digits.dropLast(digitCount) + (fraction.isEmpty ? "" : ".\(fraction)")
+    }
+}
