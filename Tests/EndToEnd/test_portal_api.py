@@ -131,6 +131,10 @@ class World:
             tenant = tenant_of(self.admin)
             assert self.admin.call("DELETE", f"tenants/{tenant}").ok
             return tenant
+        if name == "policy":
+            policy = {"topics": "example.*", "rules": {"partitions": "1..12"}}
+            assert self.portal.administrator.call("PUT", "policies/example", policy).ok
+            return "example"
         if name == "token":
             account = self.actors[actor] if actor != "anonymous" else self.admin
             return account.post("tokens", {"email": account.email, "password": PASSWORD}).json()["token"].split("_")[1]

@@ -39,7 +39,8 @@ private struct RankingReport: Report {
     var document: JSONValue {
         let items = topics.map { topic -> JSONValue in
             [
-                "topic": .string(topic.topic), "tenant": .string(topic.tenant), "readerCount": .integer(topic.readerCount),
+                "topic": .string(topic.topic), "tenant": .string(topic.tenant),
+                "readerCount": .integer(topic.readerCount),
                 "readingTenantCount": .integer(topic.readingTenantCount), "writtenBytes": .integer(topic.writtenBytes),
                 "readBytes": .integer(topic.readBytes), "cost": .integer(topic.cost),
             ]

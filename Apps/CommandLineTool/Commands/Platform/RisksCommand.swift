@@ -24,7 +24,8 @@ struct RisksCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let risks: [RiskView] = try await portal.list("risks", query: ["environment": environment.environment, "kind": kind])
+        let risks: [RiskView] = try await portal.list(
+            "risks", query: ["environment": environment.environment, "kind": kind])
         try context.show(RisksReport(risks: risks), as: outputOptions.output)
     }
 }
@@ -34,7 +35,10 @@ private struct RisksReport: Report {
 
     var document: JSONValue {
         let items = risks.map { risk -> JSONValue in
-            ["kind": .string(risk.kind.rawValue), "topic": .string(risk.topic), "tenant": .string(risk.tenant), "text": .string(risk.text)]
+            [
+                "kind": .string(risk.kind.rawValue), "topic": .string(risk.topic), "tenant": .string(risk.tenant),
+                "text": .string(risk.text),
+            ]
         }
         return ["risks": .array(items)]
     }

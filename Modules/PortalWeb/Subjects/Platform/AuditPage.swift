@@ -15,10 +15,13 @@ extension PortalPages {
                 AuditQuery(visit.values.filled), in: visit.environment, before: Int(visit.values["before"]), atMost: 50,
                 for: visit.account)
         } catch TenancyRefusal.invalid(let field, let message, _) where field != "environment" {
-            for index in filters.indices where filters[index].name == field { filters[index].error = Words.sentence(message) }
+            for index in filters.indices where filters[index].name == field {
+                filters[index].error = Words.sentence(message)
+            }
         }
         guard let page else {
-            let advice = Callout("This cluster keeps no audit log. Start its brokers with myelin.audit.enable=true.", .warning)
+            let advice = Callout(
+                "This cluster keeps no audit log. Start its brokers with myelin.audit.enable=true.", .warning)
             return .page(AdminTab.audit.page([try environmentChoice(visit), advice]))
         }
         // A new search begins with the newest record.
@@ -29,7 +32,9 @@ extension PortalPages {
             rows: page.items.map { $0.row(visit) }, filters: filters,
             empty: page.next == nil ? "No record fits." : "No record fits so far. There are older ones.")
         let older = page.next.map { next in
-            let search = filters.reduce(PagePath.auditLog.inEnvironment(of: visit)) { $0.with($1.name, visit.values.filled($1.name)) }
+            let search = filters.reduce(PagePath.auditLog.inEnvironment(of: visit)) {
+                $0.with($1.name, visit.values.filled($1.name))
+            }
             return Callout("", link: PageLink("Older records", search.with("before", next)))
         }
         return .page(AdminTab.audit.page([try environmentChoice(visit), list, older]))
@@ -43,7 +48,9 @@ extension PortalPages {
             .choice("outcome", "Outcome", values["outcome"], [("", "any")] + AuditQuery.outcomes.map { ($0, $0) }),
             .choice("source", "Where", values["source"], [("", "anywhere"), ("portal", "in the portal")]),
         ]
-        let texts: [FormField] = [.text("user", "Who", values), .text("action", "What", values), .text("resource", "About", values)]
+        let texts: [FormField] = [
+            .text("user", "Who", values), .text("action", "What", values), .text("resource", "About", values),
+        ]
         return texts + choices + days
     }
 }

@@ -8,7 +8,10 @@ extension PortalPages {
 
     @Sendable private func showCluster(_ visit: Visit) async throws -> PageAnswer {
         let cluster = try await service.cluster(visit.environment, for: visit.account)
-        let parts = Stack([try environmentChoice(visit), cluster.tiles, cluster.findingsPanel, cluster.brokersPanel, cluster.controllersPanel])
+        let parts = Stack([
+            try environmentChoice(visit), cluster.tiles, cluster.findingsPanel, cluster.brokersPanel,
+            cluster.controllersPanel,
+        ])
         let source = PagePath.admin.inEnvironment(of: visit)
         return .page(AdminTab.clusters.page([Refreshing(id: "cluster", from: source, everySeconds: 10, parts)]))
     }
@@ -22,7 +25,8 @@ extension ClusterView {
         let isKnown = upCount > 0
         let partitions =
             offlineCount > 0
-            ? "\(offlineCount) offline" : underReplicatedCount > 0 ? "\(underReplicatedCount) under-replicated" : "all in sync"
+            ? "\(offlineCount) offline"
+            : underReplicatedCount > 0 ? "\(underReplicatedCount) under-replicated" : "all in sync"
         return Tiles([
             Fact(
                 fact: "Cluster \(health.environment)", figure: health.state.rawValue.capitalizedWord,
@@ -62,7 +66,9 @@ extension ClusterView {
             return [
                 Cell("Broker \(broker.id)", note: place.joined(separator: ", "), tags: [broker.state.tag]),
                 Cell(broker.version.isEmpty ? "–" : broker.version, note: started), Cell("\(broker.leaderCount)"),
-                Cell("\(broker.inSyncCount) of \(broker.replicaCount)", isWarning: broker.inSyncCount < broker.replicaCount),
+                Cell(
+                    "\(broker.inSyncCount) of \(broker.replicaCount)",
+                    isWarning: broker.inSyncCount < broker.replicaCount),
                 Cell(broker.storedBytes.map(Words.size) ?? "–"), Cell(broker.freeBytes.map(Words.size) ?? "–"),
             ]
         }
@@ -70,14 +76,17 @@ extension ClusterView {
             .text("Broker"), .text("Version"), .figure("Leads"), .figure("Replicas in sync"), .figure("Stored"),
             .figure("Free"),
         ]
-        return Panel("Brokers", text: rows.isEmpty ? "None has answered yet." : nil, [TableView(columns: columns, rows: rows)])
+        return Panel(
+            "Brokers", text: rows.isEmpty ? "None has answered yet." : nil, [TableView(columns: columns, rows: rows)])
     }
 
     fileprivate var controllersPanel: Panel? {
         let rows = controllers.map { controller -> [Cell] in
             let tone: Tone = controller.state == .active ? .good : controller.state == .following ? .neutral : .warning
             return [
-                Cell("Controller \(controller.id)", note: controller.address, tags: [Tag(controller.state.rawValue, tone)]),
+                Cell(
+                    "Controller \(controller.id)", note: controller.address,
+                    tags: [Tag(controller.state.rawValue, tone)]),
                 Cell(controller.lag.map { Words.count($0, "record") } ?? "–"),
             ]
         }

@@ -15,13 +15,16 @@ extension PortalPages {
                 total: rows.count, empty: "Every application has exactly the rules that it should have.")
         }
         let intro = Callout(
-            "The portal derives each application’s access rules from its team and its grants, and repairs those that drift within seconds. Rules that operators have added stay.")
+            "The portal derives each application’s access rules from its team and its grants, and repairs those that drift within seconds. Rules that operators have added stay."
+        )
         let source = PagePath.accessRules.inEnvironment(of: visit)
-        return .page(AdminTab.accessRules.page([try environmentChoice(visit), intro, surveying("drift", at: source, list)]))
+        return .page(
+            AdminTab.accessRules.page([try environmentChoice(visit), intro, surveying("drift", at: source, list)]))
     }
 
     @Sendable private func repairRules(_ visit: Visit) async throws -> PageAnswer {
-        _ = try await service.accessRules(of: visit.part("team"), in: visit.environment, repairs: true, for: visit.account)
+        _ = try await service.accessRules(
+            of: visit.part("team"), in: visit.environment, repairs: true, for: visit.account)
         return .seeOther(PagePath.accessRules.inEnvironment(of: visit), .saved)
     }
 }
@@ -32,7 +35,8 @@ extension ApplicationRulesView {
         typealias Cell = TableView.Cell
         let team = String(application.prefix { $0 != "." })
         let repair = PostButton(
-            csrf: visit.session.csrfToken, label: "Repair now", href: PagePath.repairRules(of: team).inEnvironment(of: visit),
+            csrf: visit.session.csrfToken, label: "Repair now",
+            href: PagePath.repairRules(of: team).inEnvironment(of: visit),
             subject: application)
         let when = lastRepair.map { TimeText($0.repairedAt.timestamp).ago }
         let log = PagePath.auditLog.inEnvironment(of: visit).with("user", application)

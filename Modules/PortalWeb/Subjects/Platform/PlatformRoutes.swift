@@ -13,21 +13,30 @@ extension APIServer {
             Route(
                 .get, "cluster", "Brokers, controllers and what the doctor finds", .platformAdmin, query: [.environment]
             ) { OK(try await service.cluster($0.query(.environment), for: $0.account)) }
-                .offered(on: .admin, by: "cluster brokers", "cluster controllers", "doctor"),
+            .offered(on: .admin, by: "cluster brokers", "cluster controllers", "doctor"),
             Route(
-                .get, "risks", "What may go wrong with topics", .platformAdmin, query: [.environment, .riskKind] + .paging,
+                .get, "risks", "What may go wrong with topics", .platformAdmin,
+                query: [.environment, .riskKind] + .paging,
                 use: risks
             ).offered(on: .risks, by: "risks"),
             Route(
                 .get, "important-topics", "The topics that were used most this month", .platformAdmin,
                 query: [.environment, .importance] + .paging, use: importantTopics
             ).offered(on: .risks, by: "ranking"),
-            Route(.get, "policies", "What topics must be like", .account, query: [.environment] + .paging, use: policies)
-                .offered(on: .policies, by: "policy list"),
-            Route(.put, "policies/{policy}", "Add or replace a policy", .platformAdmin, query: [.environment], use: setPolicy)
-                .offered(on: .newPolicy, .editPolicy(":policy"), by: "policy set"),
-            Route(.delete, "policies/{policy}", "Remove a policy", .platformAdmin, query: [.environment], use: removePolicy)
-                .offered(on: .removePolicy(":policy"), by: "policy remove"),
+            Route(
+                .get, "policies", "What topics must be like", .account, query: [.environment] + .paging, use: policies
+            )
+            .offered(on: .policies, by: "policy list"),
+            Route(
+                .put, "policies/{policy}", "Add or replace a policy", .platformAdmin, query: [.environment],
+                use: setPolicy
+            )
+            .offered(on: .newPolicy, .editPolicy(":policy"), by: "policy set"),
+            Route(
+                .delete, "policies/{policy}", "Remove a policy", .platformAdmin, query: [.environment],
+                use: removePolicy
+            )
+            .offered(on: .removePolicy(":policy"), by: "policy remove"),
             Route(
                 .get, "access-drift", "The applications whose access rules differ or were repaired", .platformAdmin,
                 query: [.environment] + .paging, use: accessDrift
@@ -78,7 +87,8 @@ extension APIServer {
         // An offset of the log may be larger than other cursors.
         let page = try await service.auditRecords(
             AuditQuery { call.query(Parameter(name: $0, meaning: "")) }, in: call.query(.environment),
-            before: call.number(.cursor, in: 0...Int.max), atMost: call.number(.limit, in: 1...500) ?? 50, for: call.account)
+            before: call.number(.cursor, in: 0...Int.max), atMost: call.number(.limit, in: 1...500) ?? 50,
+            for: call.account)
         guard let page else { throw TenancyRefusal.conflict("the cluster keeps no audit log: set myelin.audit.enable") }
         return OK(List(page) { $0 })
     }
@@ -93,7 +103,8 @@ extension APIServer {
 
 extension Parameter {
     fileprivate static let riskKind = Parameter("kind", RiskView.Kind.self, meaning: "Only risks of this kind")
-    fileprivate static let importance = Parameter("by", ImportantTopic.Order.self, meaning: "The order; absent: readers")
+    fileprivate static let importance = Parameter(
+        "by", ImportantTopic.Order.self, meaning: "The order; absent: readers")
 }
 
 extension [Parameter] {

@@ -22,7 +22,8 @@ extension PortalPages {
         let rows = query.page(of: policies).map { policy -> [TableView.Cell] in
             [
                 .init(policy.name, href: PagePath.editPolicy(policy.name).inEnvironment(of: visit)),
-                .init(policy.topics == "*" ? "all" : policy.topics), .init(policy.lines.joined(separator: ", "), isCode: true),
+                .init(policy.topics == "*" ? "all" : policy.topics),
+                .init(policy.lines.joined(separator: ", "), isCode: true),
             ]
         }
         let list = ListView(
@@ -30,7 +31,8 @@ extension PortalPages {
             empty: "There is no policy yet, so a topic may have any name and settings.")
         let intro = Callout(
             "The controllers check policies whenever a topic is made or changed, also by a client.",
-            link: PageLink("Topics that break one", PagePath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
+            link: PageLink(
+                "Topics that break one", PagePath.risks.inEnvironment(of: visit).with("kind", "breaksPolicy")))
         let action = PageLink("New policy", PagePath.newPolicy.inEnvironment(of: visit))
         return .page(AdminTab.policies.page(action: action, [try environmentChoice(visit), intro, list]))
     }
@@ -40,7 +42,8 @@ extension PortalPages {
         try visit.account.checkIsPlatformAdmin()
         var values = FormValues("")
         if let name {
-            guard let policy = try await service.policies(in: visit.environment).first(where: { $0.name == name }) else {
+            guard let policy = try await service.policies(in: visit.environment).first(where: { $0.name == name })
+            else {
                 throw TenancyRefusal.notFound("policy", name: name)
             }
             (values["topics"], values["rules"]) = (policy.topics, policy.lines.joined(separator: "\n"))
@@ -52,16 +55,21 @@ extension PortalPages {
         try visit.account.checkIsPlatformAdmin()
         var form = policyForm(existing, visit.values, visit)
         let name = existing ?? visit.values["name"]
-        if visit.isPreview, name.isEmpty || visit.values.filled("rules") == nil { return page(form, of: existing, visit) }
+        if visit.isPreview, name.isEmpty || visit.values.filled("rules") == nil {
+            return page(form, of: existing, visit)
+        }
         return try await submit(form, at: .admin) {
             if existing == nil, try await service.policies(in: visit.environment).contains(where: { $0.name == name }) {
                 throw TenancyRefusal.alreadyExists("policy", name: name)
             }
             let edit = PolicyEdit(topics: visit.values.filled("topics"), rules: try Self.rules(visit.values["rules"]))
-            let broken = try await service.setPolicy(name, to: edit, in: visit.environment, isDryRun: visit.isPreview, by: visit.account)
+            let broken = try await service.setPolicy(
+                name, to: edit, in: visit.environment, isDryRun: visit.isPreview, by: visit.account)
             guard visit.isPreview else { return .seeOther(PagePath.policies.inEnvironment(of: visit), .saved) }
             let names = broken.prefix(5).joined(separator: ", ") + (broken.count > 5 ? " and more" : "")
-            form.summary = broken.isEmpty ? "No existing topic breaks it." : "These topics break it, and stay as they are: \(names)."
+            form.summary =
+                broken.isEmpty
+                ? "No existing topic breaks it." : "These topics break it, and stay as they are: \(names)."
             return page(form, of: existing, visit)
         }
     }
@@ -74,7 +82,8 @@ extension PortalPages {
     private func page(_ form: FormView, of name: String?, _ visit: Visit) -> PageAnswer {
         let removal = name.map {
             ActionView(
-                csrf: visit.session.csrfToken, does: "Remove the policy", consequence: "Topics are no longer checked against it.",
+                csrf: visit.session.csrfToken, does: "Remove the policy",
+                consequence: "Topics are no longer checked against it.",
                 button: "Remove it", href: PagePath.removePolicy($0).inEnvironment(of: visit), isDanger: true)
         }
         return .page(PageView(form.heading, at: .admin, Stack([form, removal])))
@@ -83,14 +92,18 @@ extension PortalPages {
     private func policyForm(_ name: String?, _ values: FormValues, _ visit: Visit) -> FormView {
         var rules = FormField.long(
             "rules", "Rules", values,
-            help: "One in each line, such as partitions=1..12, replication.factor=3.., retention.ms=..7d, compression.type=zstd|lz4 or name={tenant}.{word}.")
+            help:
+                "One in each line, such as partitions=1..12, replication.factor=3.., retention.ms=..7d, compression.type=zstd|lz4 or name={tenant}.{word}."
+        )
         (rules.isCode, rules.rowCount) = (true, 6)
         let topics = FormField.name(
-            "topics", "Topics", values, help: "A name, or a prefix such as payments.*. Empty: all topics.", isOptional: true)
+            "topics", "Topics", values, help: "A name, or a prefix such as payments.*. Empty: all topics.",
+            isOptional: true)
         let naming: [FormField] = name == nil ? [.name("name", "Name", values, help: "Refusals quote it.")] : []
         return FormView(
             heading: name.map { "Policy \($0)" } ?? "New policy",
-            action: (name.map(PagePath.editPolicy) ?? .newPolicy).inEnvironment(of: visit), csrf: visit.session.csrfToken,
+            action: (name.map(PagePath.editPolicy) ?? .newPolicy).inEnvironment(of: visit),
+            csrf: visit.session.csrfToken,
             groups: [.init(fields: naming + [topics, rules])], isLive: true, submit: "Save",
             cancelHref: PagePath.policies.inEnvironment(of: visit))
     }
@@ -99,9 +112,12 @@ extension PortalPages {
     private static func rules(_ text: String) throws -> [String: String] {
         var rules: [String: String] = [:]
         for line in text.split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
-            let parts = line.split(separator: "=", maxSplits: 1).map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+            let parts = line.split(separator: "=", maxSplits: 1).map {
+                $0.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+            }
             guard parts.count == 2 else {
-                throw TenancyRefusal.invalid(field: "rules", "the line “\(line)” is no rule such as partitions=1..12", validValue: "")
+                throw TenancyRefusal.invalid(
+                    field: "rules", "the line “\(line)” is no rule such as partitions=1..12", validValue: "")
             }
             guard rules.updateValue(parts[1], forKey: parts[0].lowercased()) == nil else {
                 throw TenancyRefusal.invalid(field: "rules", "there are two rules for \(parts[0])", validValue: "")

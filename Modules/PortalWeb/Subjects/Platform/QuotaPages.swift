@@ -51,7 +51,8 @@ extension PortalPages {
 
     @Sendable private func showDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
         try visit.account.checkIsPlatformAdmin()
-        return .page(PageView(quotaForm(of: nil, QuotaLimit.values(try await service.defaultQuota()), visit), at: .admin))
+        return .page(
+            PageView(quotaForm(of: nil, QuotaLimit.values(try await service.defaultQuota()), visit), at: .admin))
     }
 
     @Sendable private func setDefaultQuota(_ visit: Visit) async throws -> PageAnswer {
@@ -68,7 +69,8 @@ extension PortalPages {
         return FormView(
             heading: team.map { "Quota of \($0)" } ?? "Default quota", intro: "\(scope) An empty field means no limit.",
             action: team.map(PagePath.quota) ?? .defaultQuota, csrf: visit.session.csrfToken,
-            groups: [.init(fields: QuotaLimit.all.map { .text($0.name, $0.label, values, help: $0.help) })], submit: "Save",
+            groups: [.init(fields: QuotaLimit.all.map { .text($0.name, $0.label, values, help: $0.help) })],
+            submit: "Save",
             cancelHref: .quotas)
     }
 }
@@ -78,14 +80,20 @@ private struct QuotaLimit: Sendable {
     static let all = [
         QuotaLimit(
             name: "produced", label: "Writing, in MB a second", help: "Above it, producers wait and lose nothing.",
-            unit: "MB/s", digitCount: 6, member: \.produced) { "writes \(Words.size($0))/s" },
+            unit: "MB/s", digitCount: 6, member: \.produced
+        ) { "writes \(Words.size($0))/s" },
         QuotaLimit(
             name: "consumed", label: "Reading, in MB a second", help: "Above it, consumers wait.", unit: "MB/s",
-            digitCount: 6, member: \.consumed) { "reads \(Words.size($0))/s" },
+            digitCount: 6, member: \.consumed
+        ) { "reads \(Words.size($0))/s" },
         QuotaLimit(
             name: "stored", label: "Storage, in GB", help: "One replica of each partition counts.", unit: "GB",
-            digitCount: 9, member: \.stored) { "stores \(Words.size($0))" },
-        QuotaLimit(name: "partitions", label: "Partitions", help: "Of all its topics.", unit: "partitions", digitCount: 0, member: \.partitions) {
+            digitCount: 9, member: \.stored
+        ) { "stores \(Words.size($0))" },
+        QuotaLimit(
+            name: "partitions", label: "Partitions", help: "Of all its topics.", unit: "partitions", digitCount: 0,
+            member: \.partitions
+        ) {
             Words.count($0, "partition")
         },
     ]

@@ -14,7 +14,8 @@ extension PortalPages {
         async let surveyed = service.importantTopics(in: visit.environment, by: order, for: visit.account)
         let risks = try await service.risks(in: visit.environment, for: visit.account).map { overview($0.value, visit) }
         let important = try await surveyed.map { ranking($0.value, by: order, visit) }
-        let source = PagePath.risks.inEnvironment(of: visit).with("by", order.rawValue).with("kind", visit.values.filled("kind"))
+        let source = PagePath.risks.inEnvironment(of: visit).with("by", order.rawValue).with(
+            "kind", visit.values.filled("kind"))
         return .page(
             AdminTab.risks.page([
                 try environmentChoice(visit), surveying("risks", at: source, risks),
@@ -37,7 +38,9 @@ extension PortalPages {
         let rows = query.page(of: risks).map { risk -> [Cell] in
             let remedy = risk.remedy
             return [
-                Cell(risk.topic, note: risk.tenant.isEmpty ? nil : "team \(risk.tenant)", href: PagePath.topic(risk.topic).inEnvironment(of: visit)),
+                Cell(
+                    risk.topic, note: risk.tenant.isEmpty ? nil : "team \(risk.tenant)",
+                    href: PagePath.topic(risk.topic).inEnvironment(of: visit)),
                 Cell(risk.kind.title, note: risk.text), Cell(remedy.label, href: remedy.href.inEnvironment(of: visit)),
             ]
         }
@@ -55,7 +58,8 @@ extension PortalPages {
             return [
                 Cell(topic.topic, href: PagePath.topic(topic.topic).inEnvironment(of: visit)),
                 Cell("\(topic.readerCount)", note: others),
-                Cell(Words.size(topic.writtenBytes + topic.readBytes), note: "\(Words.size(topic.writtenBytes)) written"),
+                Cell(
+                    Words.size(topic.writtenBytes + topic.readBytes), note: "\(Words.size(topic.writtenBytes)) written"),
                 Cell(topic.costText),
             ]
         }
@@ -66,7 +70,8 @@ extension PortalPages {
             return column
         }
         return Panel(
-            "Most important topics", text: rows.isEmpty ? "No topic has been used this month." : "This month, by \(order.rawValue).",
+            "Most important topics",
+            text: rows.isEmpty ? "No topic has been used this month." : "This month, by \(order.rawValue).",
             link: PageLink("What nobody uses", .idle), [TableView(columns: [.text("Topic")] + columns, rows: rows)])
     }
 
@@ -82,12 +87,16 @@ extension PortalPages {
             ]
         }
         let head = PageHead(
-            heading: "Replicas of \(topic)", buttons: [PageLink("Open the topic", PagePath.topic(topic).inEnvironment(of: visit))])
+            heading: "Replicas of \(topic)",
+            buttons: [PageLink("Open the topic", PagePath.topic(topic).inEnvironment(of: visit))])
         let list = ListView(
             query, columns: [.text("Partition"), .text("On brokers"), .text("In sync"), .figure("Stored")], rows: rows,
             total: partitions.count, empty: "It has no further partitions.")
         let running = try service.environment(visit.environment).health.answeringBrokers
-        return .page(PageView(head, at: .admin, [Self.moreReplicas(of: topic, partitions, on: running), Self.skewAdvice(partitions), list]))
+        return .page(
+            PageView(
+                head, at: .admin,
+                [Self.moreReplicas(of: topic, partitions, on: running), Self.skewAdvice(partitions), list]))
     }
 
     /// nil if every partition has several replicas.
@@ -95,7 +104,9 @@ extension PortalPages {
         let single = Dictionary(grouping: partitions.filter { $0.brokers.count == 1 }) { $0.brokers[0] }
         guard !single.isEmpty else { return nil }
         guard running.count > 1 else {
-            return Panel("Add replicas", text: "Each replica needs a broker of its own, so add brokers to the cluster first.", [])
+            return Panel(
+                "Add replicas", text: "Each replica needs a broker of its own, so add brokers to the cluster first.", []
+            )
         }
         // Each partition keeps its leader and gets the next two brokers.
         let commands = single.sorted { $0.key < $1.key }.map { leader, partitions in
@@ -103,13 +114,16 @@ extension PortalPages {
             let (indices, brokers) = (partitions.map(\.index), [leader] + others.prefix(2))
             return "myelin partition move \(topic):\(list(indices, ",")) --replicas \(list(brokers, ","))"
         }
-        return Panel("Add replicas", text: "The brokers copy the records while clients go on.", [CodeBlock(commands.joined(separator: "\n"))])
+        return Panel(
+            "Add replicas", text: "The brokers copy the records while clients go on.",
+            [CodeBlock(commands.joined(separator: "\n"))])
     }
 
     private static func skewAdvice(_ partitions: [PartitionReplicas]) -> Callout? {
         guard partitions.count > 1 else { return nil }
         return Callout(
-            "A record’s key chooses its partition. If one partition holds most records, its team needs a key with more values; more partitions do not help.")
+            "A record’s key chooses its partition. If one partition holds most records, its team needs a key with more values; more partitions do not help."
+        )
     }
 
     private static func list(_ numbers: [Int], _ separator: String = ", ") -> String {
