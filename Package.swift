@@ -383,8 +383,8 @@ let unitTests: [Target] = [
         "Portal",
         [
             "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "Ledger",
-            "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "Tables", "PortalService",
-            "PortalWeb", "Portal", "TestNode", "Logging",
+            "SchemaRegistry", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "Tables", "PortalAPI",
+            "PortalService", "PortalWeb", "Portal", "TestNode", "Logging",
         ],
         exclude: ["Snapshots"]),
     tests(

@@ -67,7 +67,8 @@ def items(account, path, **query):
 
 def tool(portal, *words):
     token = portal.administrator.session.headers["authorization"].removeprefix("Bearer ")
-    return json.loads(portal.node.myelin(*words, "--portal", portal.address, "--token", token, "--output", "json").stdout)
+    variables = {"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": token}
+    return json.loads(portal.node.myelin(*words, "--output", "json", environment=variables).stdout)
 
 
 def test_see_brokers_and_their_health(portal, browser):

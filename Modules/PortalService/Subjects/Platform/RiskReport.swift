@@ -3,7 +3,6 @@
 package import AdminProtocol
 package import PortalAPI
 internal import Primitives
-package import Tenancy
 
 /// The risks of a cluster's topics.
 package struct RiskReport: Sendable {
@@ -18,20 +17,20 @@ package struct TopicFacts {
     /// A smaller partition does no harm, however uneven its topic is.
     private static let skewedByteCountMin: Int64 = 1 << 20
 
-    private let topic: OwnedTopic
+    private let topic, tenant: String
     private let partitions: [Admin.PartitionInfo]
     package var impairment: TopicHealth?
     /// The messages of the policies' rules that it breaks.
     package var violations: [String] = []
     package var lacksSchema = false
 
-    package init(_ topic: OwnedTopic, partitions: [Admin.PartitionInfo]) {
-        (self.topic, self.partitions) = (topic, partitions)
+    package init(_ topic: String, of tenant: String, partitions: [Admin.PartitionInfo]) {
+        (self.topic, self.tenant, self.partitions) = (topic, tenant, partitions)
     }
 
     package var risks: [RiskView] {
         RiskView.Kind.allCases.compactMap { kind in
-            text(of: kind).map { RiskView(kind: kind, topic: topic.name, tenant: topic.tenant, text: $0) }
+            text(of: kind).map { RiskView(kind: kind, topic: topic, tenant: tenant, text: $0) }
         }
     }
 
@@ -40,9 +39,8 @@ package struct TopicFacts {
         switch kind {
         case .underReplicated: impairment?.summary
         case .oneReplica: partitions.contains { $0.replicas.count == 1 } ? "If one disk fails, records are lost." : nil
-        case .noOwner: topic.tenant.isEmpty ? "No team answers for it or pays for it." : nil
-        // An administrator has approved an exception with open eyes.
-        case .breaksPolicy: topic.exception == nil && !violations.isEmpty ? violations.joined(separator: " ") : nil
+        case .noOwner: tenant.isEmpty ? "No team answers for it or pays for it." : nil
+        case .breaksPolicy: violations.isEmpty ? nil : violations.joined(separator: "; ")
         case .skewed: skew
         case .noSchema: lacksSchema ? "Nothing says what its records hold." : nil
         }

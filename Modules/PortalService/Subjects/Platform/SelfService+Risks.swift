@@ -62,9 +62,10 @@ extension SelfService {
         var risks: [RiskView] = []
         for topic in topics where topic.environment == environment.name {
             guard let partitions = partitions[topic.name] else { continue }
-            var facts = TopicFacts(topic, partitions: partitions)
+            var facts = TopicFacts(topic.name, of: topic.tenant, partitions: partitions)
             facts.impairment = health.impairment(of: topic.name)
-            facts.violations = violations[topic.name]?.map(\.message) ?? []
+            // An administrator has approved an exception knowingly.
+            if topic.exception == nil { facts.violations = violations[topic.name]?.map(\.message) ?? [] }
             facts.lacksSchema = subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
             risks += facts.risks
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import AdminProtocol
-internal import Primitives
+package import AdminProtocol
+package import Primitives
 
 /// What the partitions of a topic lack. A replica on a broker that does not answer counts as out of sync at once, though
 /// the controllers take some seconds to say so.
@@ -29,7 +29,7 @@ package struct TopicHealth: Equatable, Sendable {
     /// The topics that lack a replica, by name.
     ///
     /// - Parameter refusing: The partitions that are below `min.insync.replicas`.
-    static func impaired(
+    package static func impaired(
         _ partitions: [Admin.PartitionInfo], refusing: [Admin.PartitionInfo], silent: [NodeID]
     ) -> [String: TopicHealth] {
         var topics: [String: TopicHealth] = [:]

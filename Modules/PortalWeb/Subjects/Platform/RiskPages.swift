@@ -41,7 +41,8 @@ extension PortalPages {
                 Cell(
                     risk.topic, note: risk.tenant.isEmpty ? nil : "team \(risk.tenant)",
                     href: PagePath.topic(risk.topic).inEnvironment(of: visit)),
-                Cell(risk.kind.title, note: risk.text), Cell(remedy.label, href: remedy.href.inEnvironment(of: visit)),
+                Cell(risk.kind.title, note: Words.sentence(risk.text)),
+                Cell(remedy.label, href: remedy.href.inEnvironment(of: visit)),
             ]
         }
         let kinds = [("", "All")] + RiskView.Kind.allCases.map { ($0.rawValue, $0.title) }
