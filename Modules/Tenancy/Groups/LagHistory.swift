@@ -24,14 +24,9 @@ package struct LagHistory: Sendable {
         lastStep = max(lastStep, step)
     }
 
-    /// The sums of histories with equal steps, oldest first. Steps without any reading are left out.
-    package static func sum(_ histories: [LagHistory]) -> [(time: Timestamp, lag: Int64)] {
-        var sums: [Int64: Int64] = [:]
-        for history in histories {
-            for (age, lag) in history.lags.reversed().enumerated() where lag >= 0 {
-                sums[(history.lastStep - Int64(age)) * history.stepMilliseconds, default: 0] += Int64(exactly: lag) ?? 0
-            }
-        }
-        return sums.sorted { $0.key < $1.key }.map { (Timestamp($0.key), $0.value) }
+    /// Oldest first, without the steps that have no reading.
+    package var samples: [(time: Timestamp, lag: Int64)] {
+        zip((lastStep - Int64(lags.count) + 1)..., lags).filter { $1 >= 0 }
+            .map { (Timestamp($0 * stepMilliseconds), Int64(exactly: $1) ?? .max) }
     }
 }

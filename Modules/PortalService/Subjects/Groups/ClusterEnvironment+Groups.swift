@@ -22,30 +22,37 @@ extension ClusterEnvironment {
             for start in stride(from: 0, to: names.count, by: Self.groupBatchCount) {
                 try await read(groups: Array(names[start...].prefix(Self.groupBatchCount)))
             }
-            await groupMemory.noteRound(isAnswered: true)
         } catch {
-            await groupMemory.noteRound(isAnswered: false)
+            await groupMemory.noteSilence(of: groupMemory.names)
             throw error
         }
     }
 
     /// Reads all groups again if the cluster answers and they fit into one call. More are left to the job.
     func readGroupsIfFew() async {
-        guard await groupMemory.isAnswering, await groupMemory.count <= Self.groupBatchCount else { return }
+        guard health.answers, await groupMemory.count <= Self.groupBatchCount else { return }
         try? await within(Self.groupPatience) { try await readGroups() }
     }
 
     /// The group as it is now, or else as it was seen last; nil if there is no such group.
     func group(_ name: String) async throws -> GroupStatus? {
         let known = await groupMemory.group(name)
-        if let known, known.isStale, await !groupMemory.isAnswering { return known }
         do {
+            try requireAnswers()
             try await within(Self.groupPatience) { if let error = try await read(groups: [name]) { throw error } }
         } catch {
-            guard known != nil else { throw ClusterTrouble.unable(environment: self.name, because: "\(error)") }
+            guard known != nil else { throw error }
             await groupMemory.noteSilence(of: [name])
         }
         return await groupMemory.group(name)
+    }
+
+    /// Those of some groups that the cluster does not have. That the memory lacks a group proves nothing, since its
+    /// broker may have been down since the portal started.
+    func missing(among names: Set<String>) async throws -> [String] {
+        let unknown = names.subtracting(await groupMemory.names).sorted().prefix(Self.groupBatchCount)
+        guard !unknown.isEmpty else { return [] }
+        return try await admin.describeGroups(Array(unknown)).filter { $0.error?.code == .notFound }.map(\.groupID)
     }
 
     /// - Returns: Why a group could not be read; nil if each was read or does not exist.

@@ -1,14 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Primitives
 internal import Tenancy
+internal import Transport
 
 extension Job {
-    /// Samples the lag of all groups.
+    /// Samples the lag of all groups, and tells their tenants of those that have stalled.
     package static let groups = Job.inEachEnvironment { worker, environment in
         await worker.repeating("groups", seconds: 5) {
             let duration = try await ContinuousClock().measure { try await environment.readGroups() }
+            try await worker.noteStalls(in: environment)
             // A cluster with many groups spends about a twentieth of its time answering, at most.
             try await Task.sleep(for: min(duration * 20, .seconds(50)))
+        }
+    }
+
+    package static let resendings = Job.repeating("resendings", seconds: 60) {
+        try await $0.store.expire(Resending.self, where: "expiresAt", upTo: .now)
+    }
+}
+
+extension PortalWorker {
+    fileprivate func noteStalls(in environment: ClusterEnvironment) async throws {
+        let name = environment.name
+        let query = name == service.environments[0].name ? "" : "?environment=\(name.formEncoded)"
+        let told = try await store.read { try $0.groupsToldStalled(in: name, at: .now) }
+        let gone = try await environment.missing(among: told)
+        let groups = await environment.groupMemory.all.filter { !$0.isStale }
+        let ended = gone + groups.filter { told.contains($0.name) && $0.isMoving }.map(\.name)
+        let stalled = try await store.read { rows in
+            try groups.filter { try $0.isStalled && !told.contains($0.name) && rows.tenant(ofGroup: $0.name, in: name) != nil }
+        }
+        guard !stalled.isEmpty || !ended.isEmpty else { return }
+        try await store.change { draft in
+            for group in stalled.prefix(Self.batchCount) {
+                try draft.tellStall(of: group, path: "/groups/\(group.name.formEncoded)\(query)")
+            }
+            for group in ended.prefix(Self.batchCount) { try draft.endStall(of: group, in: name) }
         }
     }
 }

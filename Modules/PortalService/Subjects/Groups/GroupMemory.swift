@@ -11,8 +11,6 @@ actor GroupMemory {
     /// The names of the groups by topic, and by the tenant that their name points to.
     private var readers: [String: Set<String>] = [:]
     private var claimed: [String: Set<String>] = [:]
-    /// Whether the cluster answered the last time that it was asked for all groups.
-    private(set) var isAnswering = false
 
     var names: [String] { Array(groups.keys) }
     var count: Int { groups.count }
@@ -41,11 +39,6 @@ actor GroupMemory {
     }
 
     func noteSilence(of names: [String]) { for name in names { groups[name]?.isStale = true } }
-
-    func noteRound(isAnswered: Bool) {
-        isAnswering = isAnswered
-        if !isAnswered { noteSilence(of: names) }
-    }
 
     func forget(_ names: [String]) {
         func remove(_ name: String, from set: inout Set<String>?) {

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct DeadLetterCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "dead-letter", abstract: "Shows why records have failed, and sends them again.",
+        subcommands: [DeadLetterList.self, DeadLetterResend.self])
+}
+
+struct DeadLetterList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists the newest records of a dead-letter topic with their reasons.",
+        discussion: """
+            EXAMPLES:
+              myelin dead-letter list payments.orders-dlt
+              myelin dead-letter list payments.orders-dlt --limit 1000 --output json
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Option(help: "How many at most.")
+    var limit: UInt = 100
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var letters: [Verbatim<DeadLetterView>] = []
+        try await portal.visitDeadLetters(in: topic) {
+            letters += $0
+            return letters.count < limit
+        }
+        let listing = Listing(name: "letters", rows: Array(letters.prefix(Int(clamping: limit))), whenEmpty: "no dead letters")
+        try context.show(listing, as: outputOptions.output)
+    }
+}
+
+struct DeadLetterResend: ParsableCommand, PortalCommand {
+    /// The most that the portal takes in one request.
+    private static let batchCount = 100
+
+    static let configuration = CommandConfiguration(
+        commandName: "resend", abstract: "Sends dead letters to their original topics, each only once.",
+        discussion: """
+            Every consumer group of the original topic reads them again. Asks; without a terminal it needs --yes. The \
+            status is 1 if a record was not stored.
+
+            EXAMPLES:
+              myelin dead-letter resend payments.orders-dlt 0:17 0:18
+              myelin dead-letter resend payments.orders-dlt --all --yes
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Argument(help: ArgumentHelp("Letters, as the list names them.", valueName: "partition:offset"))
+    var letters: [LetterReference] = []
+
+    @Flag(help: "All letters that can be sent, the oldest of each partition first.")
+    var all = false
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func validate() throws {
+        if letters.isEmpty != all { throw ValidationError("Name letters as PARTITION:OFFSET, or give --all") }
+    }
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var chosen = letters
+        if all {
+            try await portal.visitDeadLetters(in: topic) { page in
+                chosen += page.filter(\.canBeSent).map { LetterReference(partition: $0.partition, offset: $0.offset) }
+                return true
+            }
+        }
+        chosen.sort { ($0.partition, $0.offset) < ($1.partition, $1.offset) }
+        let deed = "\(Units.count(Int64(chosen.count), "dead letter")) of \(topic.name) to the original topics"
+        guard !confirmation.validateOnly else { return context.console.note("would send \(deed)") }
+        try context.confirm(["This sends \(deed)."], "Send them?", unless: confirmation.yes || chosen.isEmpty)
+        var outcome = ResentLetters(sent: [], skipped: [], failed: [])
+        for start in stride(from: 0, to: chosen.count, by: Self.batchCount) {
+            let body = LettersToResend(letters: Array(chosen[start...].prefix(Self.batchCount)))
+            let part: ResentLetters = try await portal.call(topic.call(.post, "dead-letters", "resend", body: body))
+            outcome = ResentLetters(
+                sent: outcome.sent + part.sent, skipped: outcome.skipped + part.skipped, failed: outcome.failed + part.failed)
+        }
+        try context.show(ResendReport(outcome: outcome, document: JSONValue(parsing: outcome.json())), as: outputOptions.output)
+        if !outcome.failed.isEmpty { throw UnhealthyResult() }
+    }
+}
+
+private struct ResendReport: Report {
+    let outcome: ResentLetters
+    let document: JSONValue
+
+    func lines(on terminal: Terminal) -> [String] {
+        ["sent \(outcome.sent.count), sent before \(outcome.skipped.count), failed \(outcome.failed.count)"]
+            + outcome.failed.map { "\($0.partition):\($0.offset)  \($0.reason.printable)" }
+    }
+}
+
+extension PortalSession {
+    private struct LetterPage: Decodable {
+        let items: [Verbatim<DeadLetterView>]
+        let next: String?
+    }
+
+    /// Passes the letters of a topic to `visit`, page by page and newest first, until it returns false.
+    fileprivate func visitDeadLetters(
+        in topic: PortalTopicArgument, _ visit: ([Verbatim<DeadLetterView>]) -> Bool
+    ) async throws {
+        var cursor: String?
+        repeat {
+            let query: KeyValuePairs = ["environment": topic.environment.environment, "cursor": cursor]
+            let page: LetterPage = try await call(PortalCall(.get, "topics", topic.name, "dead-letters", query: query))
+            cursor = visit(page.items) ? page.next : nil
+        } while cursor != nil
+    }
+}
+
+extension LetterReference: ExpressibleByArgument {
+    package init?(argument: String) {
+        let parts = argument.split(separator: ":")
+        guard parts.count == 2, let partition = Int32(parts[0]), let offset = Int64(parts[1]) else { return nil }
+        self.init(partition: partition, offset: offset)
+    }
+}
+
+extension DeadLetterView: TableRow {
+    static let columns = ["LETTER", "FAILED", "FROM", "KEY", "SENT AGAIN", "REASON"].map(Column.text)
+    var cells: [Cell] {
+        [
+            "\(partition):\(offset)", Cell(ago: timestamp), Cell(originalTopic ?? "-"), Cell(key ?? "-"),
+            resentAt.map(Cell.init(ago:)) ?? "-", Cell([error, reason].compactMap(\.self).joined(separator: ": ")),
+        ]
+    }
+}

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Text
+
+/// A consumer group. Somebody who only owns a topic that it reads gets that topic's partitions, and nameless members.
+package struct GroupBody: APIBody {
+    package struct Member: Codable, Sendable {
+        package var id, clientId, host: String
+
+        package init(id: String, clientId: String, host: String) { (self.id, self.clientId, self.host) = (id, clientId, host) }
+    }
+
+    package struct Partition: Codable, Sendable {
+        package var topic: String
+        package var partition: Int32
+        /// `committed` is absent until the first commit, `end` while the leader is down, and `lag` in both cases.
+        package var committed, end, lag: Int64?
+
+        package init(topic: String, partition: Int32, committed: Int64?, end: Int64?, lag: Int64?) {
+            (self.topic, self.partition, self.committed, self.end, self.lag) = (topic, partition, committed, end, lag)
+        }
+    }
+
+    package var name, environment: String
+    package var tenant: String?
+    /// Kafka's name for it: `Stable`, `Empty` …
+    package var state: String
+    package var members: [Member]
+    package var partitions: [Partition]
+    /// The unread records, and the age of the oldest.
+    package var lag, lagMilliseconds: Int64
+    /// The likely cause of the lag in a word or two, and as a sentence.
+    package var cause, explanation: String
+    package var seenAt: Moment
+
+    package init(
+        name: String, environment: String, tenant: String?, state: String, members: [Member], partitions: [Partition],
+        lag: Int64, lagMilliseconds: Int64, cause: String, explanation: String, seenAt: Moment
+    ) {
+        (self.name, self.environment, self.tenant, self.state) = (name, environment, tenant, state)
+        (self.members, self.partitions, self.lag, self.lagMilliseconds) = (members, partitions, lag, lagMilliseconds)
+        (self.cause, self.explanation, self.seenAt) = (cause, explanation, seenAt)
+    }
+
+    package static let schemaName = "Group"
+    package static let example = GroupBody(
+        name: "payments.billing", environment: "production", tenant: "payments", state: "Stable",
+        members: [Member(id: "billing-6f1c", clientId: "billing", host: "10.0.4.17")],
+        partitions: [Partition(topic: "payments.orders", partition: 0, committed: 1_200, end: 1_240, lag: 40)], lag: 40,
+        lagMilliseconds: 800, cause: "up to date", explanation: "It keeps up with the writers.", seenAt: .example)
+}
+
+/// The highest lag of a group in one topic during one step of time.
+package struct LagSample: APIBody {
+    package var topic: String
+    package var time: Moment
+    package var lag: Int64
+
+    package init(topic: String, time: Moment, lag: Int64) { (self.topic, self.time, self.lag) = (topic, time, lag) }
+
+    package static let example = LagSample(topic: "payments.orders", time: .example, lag: 40)
+}
+
+package struct NewOffsets: APIBody {
+    /// Absent: all topics that the group reads.
+    package var topic: String?
+    package var to: String
+    package var dryRun: Bool?
+
+    package static let example = NewOffsets(topic: "payments.orders", to: "earliest", dryRun: true)
+    package static let rules: [String: JSONValue] = [
+        "to": ["description": "earliest, latest, a time, a date, yesterday, or an age such as 2h"]
+    ]
+}
+
+package struct MovedOffsets: APIBody {
+    package struct Partition: Codable, Sendable {
+        package var topic: String
+        package var partition: Int32
+        /// Absent if the group had committed nothing here.
+        package var from: Int64?
+        package var to: Int64
+
+        package init(topic: String, partition: Int32, from: Int64?, to: Int64) {
+            (self.topic, self.partition, self.from, self.to) = (topic, partition, from, to)
+        }
+    }
+
+    package var dryRun: Bool
+    /// How many offsets the group reads once more, and how many it never reads.
+    package var repeated, skipped: Int64
+    package var partitions: [Partition]
+
+    package init(dryRun: Bool, repeated: Int64, skipped: Int64, partitions: [Partition]) {
+        (self.dryRun, self.repeated, self.skipped, self.partitions) = (dryRun, repeated, skipped, partitions)
+    }
+
+    package static let example = MovedOffsets(
+        dryRun: true, repeated: 1_200, skipped: 0,
+        partitions: [Partition(topic: "payments.orders", partition: 0, from: 1_200, to: 0)])
+}

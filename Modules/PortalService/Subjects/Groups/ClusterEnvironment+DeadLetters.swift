@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import MyelinClient
+internal import Primitives
+internal import RecordBatch
+internal import Tenancy
+internal import Usage
+
+extension ClusterEnvironment {
+    /// The offsets that each partition of a topic has, without the partitions whose leader does not answer.
+    func logs(of topic: String) async throws -> [Int32: Range<Offset>] {
+        try requireAnswers()
+        let logs = try await admin.describeTopic(topic).partitions.compactMap { info in
+            LogState(info).map { (info.partition.rawValue, $0.offsets) }
+        }
+        return Dictionary(logs) { $1 }
+    }
+
+    /// The committed records in some short ranges of a topic's partitions.
+    func records(of topic: String, in ranges: [(partition: Int32, offsets: Range<Offset>)]) async throws -> [ConsumerRecord] {
+        try await within(.seconds(10)) {
+            var records: [ConsumerRecord] = []
+            for (index, offsets) in ranges {
+                try await read(TopicPartition(topic: topic, partition: PartitionIndex(index)), offsets) { records += $0 }
+            }
+            return records
+        }
+    }
+
+    /// Writes records in order.
+    ///
+    /// - Returns: For each record, why it was not acknowledged; nil if it was.
+    func send(_ records: [ProducerRecord]) async -> [ClientError?] {
+        var settings = ProducerSettings()
+        (settings.deliveryMillisecondsMax, settings.requestMilliseconds) = (10_000, 5_000)
+        let producer = Producer(client, settings: settings)
+        var errors: [ClientError?] = []
+        for record in records {
+            // One at a time, since a broker refuses a whole batch for one invalid record.
+            do throws(ClientError) {
+                _ = try await producer.produce(record)
+                errors.append(nil)
+            } catch {
+                errors.append(error)
+                if !error.provesNothingStored { break }
+            }
+        }
+        await producer.abandon()
+        let skipped = ClientError(.closed, "it was not sent, since the cluster did not confirm an earlier record")
+        return errors + repeatElement(Optional(skipped), count: records.count - errors.count)
+    }
+}
+
+extension ClientError {
+    var provesNothingStored: Bool {
+        switch reason {
+        case .refused: !isRetriable
+        case .invalidArgument, .closed: true
+        default: false
+        }
+    }
+}
+
+extension DeadLetter {
+    init?(_ record: Record) {
+        self.init(headers: record.headers.map { (String(decoding: $0.key.array, as: UTF8.self), $0.value?.array ?? []) })
+    }
+
+    /// The record that failed, with a header that says where its letter is.
+    ///
+    /// - Parameter partitionCount: Of the original topic. The key chooses a partition if the original one is not there.
+    func original(in record: ConsumerRecord, partitionCount: Int) -> ProducerRecord {
+        let mark = SharedBytes("myelin.resent.from")
+        let kept = record.headers.filter {
+            $0.key != mark && !Self.isAdded(header: String(decoding: $0.key.array, as: UTF8.self))
+        }
+        let source = "\(record.partition.topic)/\(record.partition.partition.rawValue)/\(record.offset.rawValue)"
+        return ProducerRecord(
+            topic: topic, partition: partition.flatMap { $0 < partitionCount ? PartitionIndex($0) : nil },
+            key: record.key, value: record.value, headers: kept + [RecordHeader(key: mark, value: SharedBytes(source))])
+    }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+package import Primitives
+package import Tenancy
+internal import WireProtocol
+
+/// What a reset of a group's offsets has changed, or would change.
+package struct Replay: Sendable {
+    package struct Move: Sendable {
+        package var topic: String
+        package var partition: Int32
+        /// Nil if the group had committed nothing here.
+        package var from: Int64?
+        package var to: Int64
+    }
+
+    /// `earliest`, `latest`, or the time in milliseconds since 1970. It means the same whenever it is used again.
+    package var target: String
+    /// Nil for `earliest` and `latest`.
+    package var time: Timestamp?
+    package var moves: [Move]
+
+    /// The offsets that the group reads once more, and those that it never reads.
+    package var repeatedCount: Int64 { moves.reduce(0) { $0 + max(0, ($1.from ?? $1.to) - $1.to) } }
+    package var skippedCount: Int64 { moves.reduce(0) { $0 + max(0, $1.to - ($1.from ?? $1.to)) } }
+}
+
+extension SelfService {
+    /// Moves the committed offsets of a group that has no members.
+    ///
+    /// - Parameters:
+    ///   - topic: One that the group reads; nil for all of them.
+    ///   - target: `earliest`, `latest`, or a time as people type it.
+    package func reset(
+        group name: String, topic: String?, to target: String, isDryRun: Bool, in environment: String? = nil,
+        by account: Account
+    ) async throws -> Replay {
+        RequestTrail.note { $0.isDryRun = isDryRun }
+        let group = try await editableGroup(name, in: environment, by: account)
+        // The portal asks with its own rights, so any other topic would tell the group's team about others' offsets.
+        if let topic, !group.topics.contains(where: { $0.name == topic }) {
+            throw TenancyRefusal.invalid(
+                field: "topic", "has to be a topic that the group reads", validValue: group.topics.first?.name ?? "")
+        }
+        let (goal, word) = try Admin.OffsetTarget.parse(target)
+        let selection = topic.map { name in [Admin.TopicPartitions.with { $0.topic = name }] } ?? []
+        let environment = try self.environment(environment)
+        var resets: [Admin.OffsetReset] = []
+        // The cluster moves the partitions that it can. A trial first keeps it from moving only some.
+        for validateOnly in isDryRun ? [true] : [true, false] {
+            resets = try await environment.changingStopped(name) {
+                try await $0.resetOffsets(of: name, selection: selection, to: goal, validateOnly: validateOnly)
+            }
+            if let failed = resets.first(where: { $0.error != nil }), let error = failed.error {
+                let rest = validateOnly ? "nothing was changed" : "other partitions may have moved, so try again"
+                throw ClusterTrouble.unable(
+                    environment: environment.name,
+                    because: "partition \(failed.partition) of \(failed.topic) fails (\(error.message)); \(rest)")
+            }
+        }
+        if !isDryRun { _ = try? await environment.group(name) }
+        return Replay(
+            target: word, time: goal.kind == .timestamp ? goal.timestamp : nil,
+            moves: resets.map {
+                Replay.Move(
+                    topic: $0.topic, partition: $0.partition.rawValue, from: $0.previousOffset?.rawValue,
+                    to: $0.newOffset.rawValue)
+            })
+    }
+
+    /// Deletes a group that has no members, with its offsets.
+    package func deleteGroup(_ name: String, in environment: String? = nil, by account: Account) async throws {
+        _ = try await editableGroup(name, in: environment, by: account)
+        let environment = try self.environment(environment)
+        try await environment.changingStopped(name) { admin in
+            if let error = try await admin.deleteGroups([name]).first?.error { throw error }
+        }
+        await environment.groupMemory.forget([name])
+    }
+
+    package func editableGroup(_ name: String, in environment: String?, by account: Account) async throws -> GroupStatus {
+        let group = try await group(name, in: environment, for: account)
+        guard group.mayEdit else {
+            let owner = group.tenant.map { "the role 'developer' in tenant '\($0)'" }
+            throw TenancyRefusal.forbidden(needs: owner ?? "a platform administrator, since nobody owns the group")
+        }
+        return group.status
+    }
+}
+
+extension ClusterEnvironment {
+    /// Runs a change that the cluster refuses while a group has members.
+    fileprivate func changingStopped<Value>(
+        _ group: String, _ change: (AdminClient) async throws -> Value
+    ) async throws -> Value {
+        try requireAnswers()
+        do {
+            return try await change(admin)
+        } catch let error as RPCError where error.reason == "NON_EMPTY_GROUP" {
+            throw TenancyRefusal.conflict("the consumer group '\(group)' has members: stop its consumers first")
+        } catch let error as RPCError where error.code == .notFound {
+            throw TenancyRefusal.notFound("consumer group", name: group)
+        }
+    }
+}
+
+extension Admin.OffsetTarget {
+    fileprivate static func parse(_ text: String) throws -> (target: Self, word: String) {
+        let word = text.lowercased().filter { !$0.isWhitespace }
+        if word == "earliest" || word == "latest" {
+            return (.with { $0.kind = word == "earliest" ? .earliest : .latest }, word)
+        }
+        // Shorter numbers are seconds or offsets, which would both replay everything.
+        let time = word.count == 13 ? Int64(word).map { Timestamp($0) } : nil
+        guard let time = time ?? TypedTime.parse(text, at: .now), time.rawValue >= 0 else {
+            throw TenancyRefusal.invalid(
+                field: "to", "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
+                validValue: "yesterday")
+        }
+        return (.with { ($0.kind, $0.timestamp) = (.timestamp, time) }, "\(time.rawValue)")
+    }
+}

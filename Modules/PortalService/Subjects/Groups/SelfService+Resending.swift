@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import MyelinClient
+internal import Primitives
+package import Tenancy
+
+/// Where a dead letter is in its topic.
+package struct LetterPlace: Hashable, Sendable {
+    package var partition: Int32
+    package var offset: Int64
+
+    package init(partition: Int32, offset: Int64) { (self.partition, self.offset) = (partition, offset) }
+
+    /// - Parameter text: `partition:offset`.
+    package init(_ text: Substring) throws {
+        let parts = text.split(separator: ":")
+        guard parts.count == 2, let partition = Int32(parts[0]), let offset = Int64(parts[1]), offset >= 0 else {
+            throw TenancyRefusal.invalid(field: "letters", "has to list places as partition:offset", validValue: "0:17")
+        }
+        self.init(partition: partition, offset: offset)
+    }
+}
+
+/// What became of a request to send dead letters again.
+package struct ResendOutcome: Sendable {
+    package var sent: [LetterPlace] = []
+    /// Those that an earlier request has sent, or is sending.
+    package var skipped: [LetterPlace] = []
+    package var failed: [(place: LetterPlace, reason: String)] = []
+}
+
+extension SelfService {
+    /// Writes dead letters to their original topics, each at most once. If the account may not send one, none is sent.
+    package func resend(
+        _ places: [LetterPlace], of name: String, in environment: String? = nil, by account: Account
+    ) async throws -> ResendOutcome {
+        let topic = try await currentEntry(of: name, in: environment, for: account).topic
+        try await store.read { _ = try $0.ownedTopic(name, in: topic.environment, for: account, as: .developer) }
+        let environment = try self.environment(environment)
+        let letters = try await letters(at: places, of: name, in: environment)
+        let origins = Set(letters.map(\.letter.topic)).sorted()
+        // The rights must be for the topics that are written, not for earlier ones of their names.
+        try await provisioner.refresh(origins, in: environment)
+        var partitionCounts: [String: Int] = [:]
+        for origin in origins {
+            if let refusal = try await refusal(toResendFrom: topic, to: origin, for: account) { throw refusal }
+            partitionCounts[origin] = try await environment.client.partitionCount(of: origin)
+        }
+        let isReserved = try await store.change { draft in
+            try letters.map { try draft.beginResending($0.record.resendingID(in: topic), by: account) }
+        }
+        let reserved = zip(letters, isReserved).filter(\.1).map(\.0)
+        let errors = await environment.send(
+            reserved.map { $0.letter.original(in: $0.record, partitionCount: partitionCounts[$0.letter.topic] ?? 0) })
+        try await store.change { draft in
+            for (each, error) in zip(reserved, errors) where error?.provesNothingStored ?? true {
+                try draft.endResending(each.record.resendingID(in: topic), isStored: error == nil)
+            }
+        }
+        var outcome = ResendOutcome(skipped: zip(letters, isReserved).filter { !$0.1 }.map(\.0.record.place))
+        for (each, error) in zip(reserved, errors) {
+            if let error { outcome.failed.append((each.record.place, error.withoutRecords)) } else { outcome.sent.append(each.record.place) }
+        }
+        return outcome
+    }
+
+    /// Why the account may not send dead letters of `source` to the topic `name`; nil if it may.
+    func refusal(toResendFrom source: OwnedTopic, to name: String, for account: Account) async throws -> TenancyRefusal? {
+        guard name != source.name else { return .conflict("the letter names its own topic as the original one") }
+        do {
+            let origin = try await store.read { rows in
+                _ = try rows.ownedTopic(source.name, in: source.environment, for: account, as: .developer)
+                return try rows.find(OwnedTopic.self, OwnedTopic.id(source.environment, name))
+            }
+            guard let origin else { return .conflict("its original topic '\(name)' does not exist") }
+            try await requireSender(to: origin, account)
+            return nil
+        } catch let refusal as TenancyRefusal {
+            return refusal
+        }
+    }
+
+    /// The letters at `places`, each once and in the order of their offsets.
+    private func letters(
+        at places: [LetterPlace], of topic: String, in environment: ClusterEnvironment
+    ) async throws -> [(record: ConsumerRecord, letter: DeadLetter)] {
+        guard (1...Self.letterCountMax).contains(places.count) else {
+            throw TenancyRefusal.invalid(
+                field: "letters", "has to name 1 to \(Self.letterCountMax) letters", validValue: "")
+        }
+        let logs = try await environment.logs(of: topic)
+        let sorted = Set(places).sorted { ($0.partition, $0.offset) < ($1.partition, $1.offset) }
+        var runs: [(partition: Int32, offsets: Range<Offset>)] = []
+        for place in sorted where place.offset >= 0 && logs[place.partition]?.contains(Offset(place.offset)) == true {
+            var start = Offset(place.offset)
+            if let run = runs.last, run.partition == place.partition, run.offsets.upperBound == start {
+                start = runs.removeLast().offsets.lowerBound
+            }
+            runs.append((place.partition, start..<Offset(place.offset + 1)))
+        }
+        let records = try await environment.records(of: topic, in: runs)
+        let found = Set(records.map(\.place))
+        if let missing = sorted.first(where: { !found.contains($0) }) {
+            throw TenancyRefusal.notFound("dead letter", name: "\(missing.partition):\(missing.offset)")
+        }
+        return try records.compactMap { record in
+            let letter = DeadLetter(record.record)
+            if let obstacle = letter.obstacleToResending(hasValue: record.value != nil) { throw obstacle }
+            return letter.map { (record, $0) }
+        }
+    }
+}
+
+extension DeadLetter? {
+    /// Why nobody can send a record of a dead-letter topic again.
+    func obstacleToResending(hasValue: Bool) -> TenancyRefusal? {
+        guard let self else { return .conflict("no header names its original topic") }
+        // Brokers copy key and value only if the share group asks for it. An empty record would delete a key.
+        return self.convention == .share && !hasValue ? .conflict("the letter has no copy of the record") : nil
+    }
+}
+
+extension ConsumerRecord {
+    fileprivate var place: LetterPlace { LetterPlace(partition: partition.partition.rawValue, offset: offset.rawValue) }
+
+    fileprivate func resendingID(in topic: OwnedTopic) -> String {
+        Resending.id(topic, partition: place.partition, offset: place.offset)
+    }
+}
+
+extension ClientError {
+    /// The cause in words that quote no record, since a broker's message about an invalid record can.
+    fileprivate var withoutRecords: String {
+        guard provesNothingStored else { return "the cluster did not confirm it, so it may or may not have been stored" }
+        guard case .refused(let code) = reason else { return message }
+        return code == "INVALID_RECORD" ? "the original topic refuses it as invalid" : "the cluster refuses it with \(code)"
+    }
+}

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+// The records of a dead-letter topic, why they failed, and buttons that send them again.
+extension PortalPages {
+    var deadLetterPages: [PageRoute] {
+        [.get(.deadLetters(in: ":topic"), showDeadLetters), .post(.deadLetters(in: ":topic"), resend)]
+    }
+
+    /// Links to a tenant's dead-letter topics; nil if it has none, or if the account is not its member.
+    ///
+    /// - Parameter topics: If any of the dead-letter topics is named after one of these, the others are left out.
+    func deadLetterPanel(
+        of tenant: String, about topics: [String], in environment: String, _ visit: Visit
+    ) async throws -> Panel? {
+        let all = try await service.deadLetterTopics(ofTenant: tenant, in: environment, for: visit.account)
+        let related = all.filter { name in topics.contains(where: name.hasPrefix) }
+        let links = (related.isEmpty ? all : related).prefix(20).map {
+            [TableView.Cell($0, href: href(.deadLetters(in: $0), in: environment))]
+        }
+        return TableView(["Dead-letter topic"], rows: links).map {
+            Panel(title: "Dead letters", text: "Records that failed wait in these topics of team \(tenant).", table: $0)
+        }
+    }
+
+    @Sendable private func showDeadLetters(_ visit: Visit) async throws -> PageAnswer {
+        let sentCount = visit.values.filled("sent").flatMap { Int64($0) }
+        let news = sentCount.map { $0 == 0 ? "Nothing was sent: that was done before." : "Sent \(Words.count($0, "record")) again." }
+        return try await lettersPage(visit, news: news.map { Callout($0, .good) })
+    }
+
+    @Sendable private func resend(_ visit: Visit) async throws -> PageAnswer {
+        let name = try visit.part("topic")
+        let places = try visit.values["letters"].split(separator: ",").map(LetterPlace.init)
+        let outcome = try await service.resend(places, of: name, in: visit.environment, by: visit.account)
+        guard let (place, reason) = outcome.failed.first else {
+            return .seeOther(try lettersHref(visit).with("sent", outcome.sent.count))
+        }
+        let news =
+            "Sent \(outcome.sent.count) of \(Words.count(Int64(places.count), "record")) again. The first that failed is "
+            + "offset \(place.offset) of partition \(place.partition): \(reason)."
+        return try await lettersPage(visit, news: Callout(news, .bad))
+    }
+
+    /// The address of the page of letters that the visitor is on.
+    private func lettersHref(_ visit: Visit) throws -> PagePath {
+        PagePath.deadLetters(in: try visit.part("topic")).with("environment", visit.environment)
+            .with("cursor", visit.values.filled("cursor"))
+    }
+
+    private func lettersPage(_ visit: Visit, news: Callout?) async throws -> PageAnswer {
+        let view = try await service.entry(of: try visit.part("topic"), in: visit.environment, for: visit.account)
+        let (name, environment) = (view.topic.name, view.topic.environment)
+        let (letters, next) = try await service.deadLetters(
+            in: name, in: environment, before: visit.values.filled("cursor"), for: visit.account, from: visit.host)
+        let here = try lettersHref(visit)
+        let columns: [TableView.Column] = [.text("Why it failed"), .text("Record"), .text("From"), .text("Sent again")]
+        let rows = letters.map { $0.row(csrf: visit.session.csrfToken, sendingAt: here) }
+        let list = Panel(
+            title: "Dead letters, newest first", text: rows.isEmpty ? "There are none." : nil,
+            table: TableView(columns: columns, rows: rows),
+            link: next.map { PageLink("Older ones", href(.deadLetters(in: name), in: environment).with("cursor", $0)) })
+        let head = PageHead(
+            heading: "Dead letters in \(name)",
+            intro: "These records failed. Once the cause is mended, send them to their original topic again. Every "
+                + "consumer group of that topic then reads them once more.")
+        var page = PageView(head, at: .topics, [news, resendAll(letters.filter(\.canBeSent), at: here, visit), list])
+        page.tab = "Dead letters"
+        return .page(page)
+    }
+
+    private func resendAll(_ letters: [SeenLetter], at href: PagePath, _ visit: Visit) -> ActionView? {
+        guard letters.count > 1 else { return nil }
+        let counts = Dictionary(grouping: letters) { $0.record.deadLetter?.topic ?? "" }.sorted { $0.key < $1.key }
+        return ActionView(
+            csrf: visit.session.csrfToken, does: "Send all \(letters.count) on this page again",
+            consequence: "They are written in the order in which they failed:", button: "Send \(letters.count) records",
+            href: href, affected: counts.map { "\(Words.count(Int64($1.count), "record")) to \($0)" },
+            fields: [.hidden("letters", letters.map(\.place).joined(separator: ","))])
+    }
+}
+
+extension SeenLetter {
+    fileprivate var place: String { "\(record.partition):\(record.offset)" }
+
+    fileprivate func row(csrf: String, sendingAt href: PagePath) -> [TableView.Cell] {
+        let letter = record.deadLetter
+        let error = letter?.error?.split(separator: ".").last.map(String.init)
+        let reason = letter?.reason == FieldMask.placeholder ? "The reason is hidden: it may quote masked fields." : letter?.reason
+        let value = record.value.map { $0.count > 200 ? "\($0.prefix(200))…" : $0 }
+        let about = [record.key.map { "key \($0.prefix(60))" }, TimeText(record.timestamp).ago]
+        let origin = [
+            letter?.partition.map { "partition \($0)" }, letter?.offset.map { "offset \($0)" },
+            letter?.consumer.map { "read by \($0)" },
+        ]
+        let button = PostButton(
+            csrf: csrf, label: "Send again", href: href.with("letters", place),
+            subject: "offset \(record.offset) of partition \(record.partition)")
+        return [
+            .init(error ?? reason ?? "No reason is given", note: error == nil ? nil : reason),
+            .init(value ?? "no value", note: about.compactMap(\.self).joined(separator: ", "), isCode: true),
+            .init(letter?.topic ?? "–", note: origin.compactMap(\.self).joined(separator: ", ")),
+            .init(state, note: resending.map { "by \($0.sentBy)" } ?? obstacle?.words, button: canBeSent ? button : nil),
+        ]
+    }
+
+    private var state: String {
+        guard let resending else { return canBeSent ? "" : "No" }
+        return TimeText(resending.sentAt).ago + (resending.isConfirmed ? "" : ", not confirmed")
+    }
+}
+
+extension TenancyRefusal {
+    fileprivate var words: String? { Problem(self).map { Words.sentence($0.details.detail) } }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var deadLetterRoutes: [Route] {
+        [
+            Route(
+                .get, "topics/{topic}/dead-letters", "The records of a dead-letter topic with their reasons, newest first",
+                .viewer, query: [.letterCursor, .environment], use: deadLetters
+            ).offered(on: .deadLetters(in: ":topic"), by: "dead-letter list"),
+            Route(
+                .post, "topics/{topic}/dead-letters/resend", "Send dead letters to their original topics, each only once",
+                .developer, query: [.environment], use: resend
+            ).offered(on: .deadLetters(in: ":topic"), by: "dead-letter resend"),
+        ]
+    }
+
+    private func deadLetters(_ call: Call) async throws -> OK<List<DeadLetterView>> {
+        let (letters, next) = try await service.deadLetters(
+            in: call.path("topic"), in: call.query(.environment), before: call.query(.letterCursor), for: call.account, from: call.host)
+        return OK(List(items: letters.map(DeadLetterView.init), next: next))
+    }
+
+    private func resend(_ call: Call, _ body: LettersToResend) async throws -> OK<ResentLetters> {
+        func reference(_ place: LetterPlace) -> LetterReference { .init(partition: place.partition, offset: place.offset) }
+        let outcome = try await service.resend(
+            body.letters.map { LetterPlace(partition: $0.partition, offset: $0.offset) }, of: call.path("topic"),
+            in: call.query(.environment), by: call.account)
+        return OK(
+            ResentLetters(
+                sent: outcome.sent.map(reference), skipped: outcome.skipped.map(reference),
+                failed: outcome.failed.map { .init(partition: $0.partition, offset: $0.offset, reason: $1) }))
+    }
+}
+
+extension Parameter {
+    fileprivate static let letterCursor = Parameter(
+        name: "cursor", meaning: "`next` of the part before; absent: the newest letters")
+}
+
+extension DeadLetterView {
+    fileprivate init(_ seen: SeenLetter) {
+        let (record, letter) = (seen.record, seen.record.deadLetter)
+        self.init(
+            partition: record.partition, offset: record.offset, timestamp: Moment(record.timestamp), key: record.key,
+            value: record.value)
+        (convention, originalTopic) = (letter?.convention.rawValue, letter?.topic)
+        (originalPartition, originalOffset) = (letter?.partition, letter?.offset)
+        (error, reason, consumer) = (letter?.error, letter?.reason, letter?.consumer)
+        (resentAt, canBeSent) = (seen.resending.map { Moment($0.sentAt) }, seen.canBeSent)
+    }
+}

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+// The lists of consumer groups: an account's own, and those of a topic.
+extension PortalPages {
+    var groupListPages: [PageRoute] { [.get(.groups, showGroups), .get(.consumers(of: ":topic"), showConsumers)] }
+
+    private static let columns: [TableView.Column] = [
+        .text("Consumer group", sortKey: "name"), .text("State"), .figure("Members", sortKey: "members"),
+        .figure("Lag", sortKey: "lag"), .figure("Behind", sortKey: "behind"),
+    ]
+
+    /// The groups with their state and lag, the one that is furthest behind first; nil if there are none.
+    func groupsTable(_ groups: [SeenGroup]) -> TableView? {
+        let sorted = groups.map(\.status).sorted { $0.lagMilliseconds > $1.lagMilliseconds }
+        return TableView(columns: Self.columns, rows: sorted.map { row(of: $0) })
+    }
+
+    @Sendable private func showGroups(_ visit: Visit) async throws -> PageAnswer {
+        try await service.refreshGroups(in: visit.environment)
+        let groups = try await service.groups(in: visit.environment, for: visit.account)
+        let environments = service.environments.map(\.name)
+        let choice = FormField.choice(
+            "environment", "Environment", visit.environment ?? "", environments.map { ($0, $0) })
+        let head = PageHead(
+            heading: "Consumer groups",
+            intro: "A consumer group shares the partitions of its topics among its members, and remembers how far "
+                + "they have read. Its lag is the number of records that still wait.")
+        let list = list(
+            of: groups, visit, filters: environments.count > 1 ? [choice] : [],
+            empty: "Your teams have no consumer group yet. One appears as soon as an application reads with a "
+                + "group.id that begins with its team’s name and a dot.")
+        return .page(PageView(head, at: .groups, [Self.staleWarning(groups.map(\.status)), list]))
+    }
+
+    @Sendable private func showConsumers(_ visit: Visit) async throws -> PageAnswer {
+        let view = try await service.entry(of: try visit.part("topic"), in: visit.environment, for: visit.account)
+        let topic = view.topic
+        try await service.refreshGroups(in: topic.environment)
+        let groups = try await service.groups(ofTopic: topic.name, in: topic.environment, for: visit.account)
+        let readers = view.role == nil ? "No consumer group of your teams" : "No consumer group"
+        let list = list(of: groups, visit, topic: topic.name, empty: "\(readers) reads this topic.")
+        let letters = try await deadLetterPanel(of: topic.tenant, about: [topic.name], in: topic.environment, visit)
+        return topicPage(.consumers, of: view, visit, Stack([Self.staleWarning(groups.map(\.status)), list, letters]))
+    }
+
+    /// - Parameter topic: The topic whose page has the list.
+    private func list(
+        of groups: [SeenGroup], _ visit: Visit, topic: String? = nil, filters: [FormField] = [], empty: String
+    ) -> ListView {
+        let query = ListQuery(visit, sortedBy: "-behind")
+        let (search, isBehindOnly) = (visit.values["name"].lowercased(), visit.values.filled("attention") != nil)
+        let matches = groups.map(\.status).filter { group in
+            let names = [group.name] + group.topics.map(\.name)
+            return (search.isEmpty || names.contains { $0.lowercased().contains(search) })
+                && (!isBehindOnly || group.cause.needsAttention)
+        }
+        // The groups come sorted by name, which also settles ties.
+        let ranks = matches.enumerated().map { place, group -> (rank: Int64, group: GroupStatus) in
+            switch query.sortKey {
+            case "members": (Int64(group.members.count), group)
+            case "lag": (group.lag, group)
+            case "behind": (group.lagMilliseconds, group)
+            default: (Int64(place), group)
+            }
+        }
+        let sorted = ranks.sorted { query.isDescending ? $0.rank > $1.rank : $0.rank < $1.rank }
+        let own: [FormField] = [
+            .name("name", topic == nil ? "Group or topic" : "Group", visit.values, help: ""),
+            .checkbox("attention", "Only those that need attention", isOn: isBehindOnly),
+        ]
+        return ListView(
+            query, columns: Self.columns, rows: query.page(of: sorted).map { row(of: $0.group, naming: topic == nil) },
+            total: sorted.count, filters: filters + (groups.isEmpty ? [] : own),
+            empty: groups.isEmpty ? empty : "No consumer group matches.")
+    }
+
+    private func row(of group: GroupStatus, naming namesTopics: Bool = true) -> [TableView.Cell] {
+        let (topics, cause) = (group.topics.map(\.name), group.cause)
+        let others = topics.count > 2 ? " and \(topics.count - 2) more" : ""
+        let reads = namesTopics && !topics.isEmpty ? "reads \(topics.prefix(2).joined(separator: ", "))\(others)" : nil
+        return [
+            .init(group.name, note: reads, href: href(.group(group.name), in: group.environment)),
+            .init("", tags: [group.tag]), .init("\(group.members.count)"),
+            .init(cause == .unknown ? "–" : Words.grouped(group.lag)),
+            .init(group.behind ?? "–", isWarning: cause.needsAttention),
+        ]
+    }
+
+    static func staleWarning(_ groups: [GroupStatus]) -> Callout? {
+        groups.filter(\.isStale).map(\.seenAt).min().map {
+            Callout("The cluster does not answer, so these figures are from \(TimeText($0).exact).", .warning)
+        }
+    }
+}
+
+extension GroupStatus {
+    var tag: Tag { Tag(cause.label, tone) }
+
+    var tone: Tone { isStalled ? .bad : cause.needsAttention ? .warning : cause == .upToDate ? .good : .neutral }
+
+    /// The age of the oldest unread record; nil if it is under a second.
+    var behind: String? { lagMilliseconds < 1_000 ? nil : Words.duration(milliseconds: lagMilliseconds) }
+
+    /// `4 hours behind, stopped`
+    var lagWords: String {
+        guard cause != .upToDate, cause != .behind, let behind else { return cause.label }
+        return "\(behind) behind, \(cause.label)"
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+// One consumer group: whether it keeps up, and why not.
+extension PortalPages {
+    var groupPages: [PageRoute] { [.get(.group(":group"), showGroup), .post(.deleteGroup(":group"), deleteGroup)] }
+
+    @Sendable private func showGroup(_ visit: Visit) async throws -> PageAnswer {
+        let seen = try await service.group(try visit.groupName(), in: visit.environment, for: visit.account)
+        let (group, environment) = (seen.status, seen.status.environment)
+        let owner = seen.tenant.map { "A consumer group of team \($0)." } ?? "A consumer group of no team."
+        var head = PageHead(
+            heading: group.name, tags: tags(in: environment).map { Tag($0) },
+            intro: seen.role == nil ? "\(owner) You see only its lag in the topics of your teams." : owner)
+        if seen.mayEdit { head.mainAction = PageLink("Replay", href(.replay(of: group.name), in: environment)) }
+        let present = Stack([Self.staleWarning([group]), Callout(group.cause.sentence, group.tone), Tiles(group.facts)])
+        let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
+        let parts: [(any PageContent)?] = [
+            Refreshing(id: "lag", from: href(.group(group.name), in: environment), everySeconds: 10, present),
+            historyPanel(of: group, visit), partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel,
+            letters, seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
+        ]
+        return .page(PageView(head, at: .groups, parts))
+    }
+
+    @Sendable private func deleteGroup(_ visit: Visit) async throws -> PageAnswer {
+        let name = try visit.groupName()
+        try visit.requireConfirmation(of: name)
+        try await service.deleteGroup(name, in: visit.environment, by: visit.account)
+        return .seeOther(PagePath.groups.with("environment", visit.environment), .deleted)
+    }
+
+    /// A line for each of the topics with the most lag.
+    private func historyPanel(of group: GroupStatus, _ visit: Visit) -> Panel {
+        let period = LagPeriod(rawValue: visit.values["period"]) ?? .hour
+        let topics = group.topics.sorted { $0.lag > $1.lag }.prefix(4)
+        let histories = topics.map { Dictionary(period.history(of: $0).samples.map { ($0.time, $0.lag) }) { $1 } }
+        let known = histories.flatMap(\.keys)
+        let title = period == .hour ? "Lag in the last hour" : "Lag in the last 24 hours"
+        var panel = Panel(title: title, text: "The portal has only just begun to watch this group.")
+        if let first = known.min(), let last = known.max(), first < last, let topic = topics.first {
+            let step = Int(period.history(of: topic).stepMilliseconds)
+            let times = stride(from: first.rawValue, through: last.rawValue, by: step).map { Timestamp($0) }
+            let series = zip(topics, histories).map { topic, lags in TimeChart.Series(topic.name, times.map { lags[$0] }) }
+            panel = Panel(title, times: times, series, words: Words.grouped)
+        }
+        let path = href(.group(group.name), in: group.environment)
+        panel.link = period == .hour ? PageLink("The last 24 hours", path.with("period", "day")) : PageLink("The last hour", path)
+        return panel
+    }
+
+    private func partitionsPanel(of group: GroupStatus) -> Panel {
+        var readers: [String: String] = [:]
+        for member in group.members {
+            for (topic, indices) in member.assignment {
+                for index in indices { readers["\(topic)/\(index)"] = member.clientID.isEmpty ? "a member" : member.clientID }
+            }
+        }
+        let partitions = group.topics.flatMap { topic in topic.partitions.map { (topic: topic.name, lag: $0) } }
+        let rows = partitions.sorted { $0.lag.lag ?? 0 > $1.lag.lag ?? 0 }.map { topic, lag -> [TableView.Cell] in
+            let age = lag.lagMilliseconds ?? 0
+            return [
+                .init(topic, href: href(.consumers(of: topic), in: group.environment)), .init("\(lag.index)"),
+                .init(lag.lag.map(Words.grouped) ?? "–"),
+                .init(age < 1_000 ? "–" : Words.duration(milliseconds: age), isWarning: age >= 60_000),
+                .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
+                .init(readers["\(topic)/\(lag.index)"] ?? "nobody"),
+            ]
+        }
+        let figures = ["Partition", "Lag", "Behind", "Committed", "End"].map { TableView.Column.figure($0) }
+        return Panel(
+            title: "Partitions", text: rows.isEmpty ? "It reads no topic." : nil,
+            table: TableView(columns: [.text("Topic")] + figures + [.text("Read by")], rows: rows))
+    }
+
+    private func deletion(of group: GroupStatus, _ visit: Visit) -> ActionView {
+        ActionView(
+            csrf: visit.session.csrfToken, does: "Delete the group",
+            consequence: "Its offsets are gone. A consumer that comes back begins where its auto.offset.reset says.",
+            button: "Delete \(group.name)", href: href(.deleteGroup(group.name), in: group.environment), isDanger: true,
+            fields: [.confirmation(of: group.name)])
+    }
+}
+
+extension GroupStatus {
+    fileprivate var facts: [Fact] {
+        func rate(_ value: Double) -> String {
+            let tenths = Int64((value * 10).rounded())
+            return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
+        }
+        var age = behind == nil ? "no record waits long" : "the age of the oldest of them"
+        if case .catchingUp(let seconds) = cause { age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))" }
+        return [
+            Fact(
+                fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag),
+                meaning: lag == 1 ? "record waits" : "records wait"),
+            Fact(fact: "Behind", figure: behind ?? "–", meaning: age, isWarning: cause.needsAttention),
+            Fact(
+                fact: "Reads a second", figure: rates.map { rate($0.read) } ?? "–",
+                meaning: rates.map { "while \(rate($0.written)) arrive" } ?? "not measured yet"),
+            Fact(fact: "Members", figure: "\(members.count)", meaning: "its state is \(state)"),
+        ]
+    }
+
+    fileprivate var membersPanel: Panel? {
+        let rows = members.map { member -> [TableView.Cell] in
+            let reads = member.assignment.sorted { $0.key < $1.key }.map { topic, indices in
+                "\(topic): \(indices.map { "\($0)" }.joined(separator: ", "))"
+            }
+            return [
+                .init(member.clientID, note: member.id), .init(member.host),
+                .init(reads.isEmpty ? "none" : reads.joined(separator: "; ")),
+            ]
+        }
+        return TableView(columns: [.text("Client"), .text("Host"), .text("Partitions")], rows: rows)
+            .map { Panel(title: "Members", table: $0) }
+    }
+}
