@@ -7,7 +7,9 @@ package struct GroupBody: APIBody {
     package struct Member: Codable, Sendable {
         package var id, clientId, host: String
 
-        package init(id: String, clientId: String, host: String) { (self.id, self.clientId, self.host) = (id, clientId, host) }
+        package init(id: String, clientId: String, host: String) {
+            (self.id, self.clientId, self.host) = (id, clientId, host)
+        }
     }
 
     package struct Partition: Codable, Sendable {

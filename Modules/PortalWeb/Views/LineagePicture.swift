@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A topic between the applications that write it and those that read it.
+/// A topic between the applications that write it and those that read it, or within a whole pipeline.
 package struct LineagePicture: Sendable {
     package struct Node: Sendable {
+        enum Kind: String { case application, topic, subject }
+
         let name: String
         /// At most two lines below the name.
         let details: [String]
+        var kind = Kind.application
+        var href: PagePath?
+        /// Whether its last line tells of a lag that needs attention.
+        var isLate = false
 
         package init(_ name: String, _ details: [String] = []) { (self.name, self.details) = (name, details) }
     }
@@ -21,8 +27,12 @@ package struct LineagePicture: Sendable {
         package let lines: [Line]
         /// The whole text.
         let tip: String
-        let isTopic: Bool
+        let classes: String
+        let boxHref: PagePath?
     }
+
+    typealias Place = (row: Int, index: Int)
+    typealias Arrow = (from: Place, to: Place)
 
     package struct Drawing: Sendable {
         /// The style sheet shows the drawing whose shape suits the window.
@@ -41,20 +51,51 @@ package struct LineagePicture: Sendable {
 
     /// What the picture shows, for screen readers.
     package let alternative: String
-    package let drawings: [Drawing]
+    package private(set) var drawings: [Drawing]
 
     /// The caller lists the most important applications first, since only those get a box of their own.
     package init(producers: [Node], topic: Node, consumers: [Node]) {
         let (producers, consumers) = (Self.bounded(producers), Self.bounded(consumers))
+        var topic = topic
+        topic.kind = .subject
         func list(_ nodes: [Node]) -> String { nodes.isEmpty ? "nobody" : nodes.map(\.name).joined(separator: ", ") }
         alternative = "\(topic.name) is written by \(list(producers)), and read by \(list(consumers))."
         drawings = [Self.across(producers, topic, consumers), Self.down(producers, topic, consumers)]
     }
 
-    private static func bounded(_ nodes: [Node]) -> [Node] {
-        guard nodes.count > sideCountMax else { return nodes }
-        let shown = nodes.prefix(sideCountMax - 1)
-        return shown + [Node("\(Words.grouped(Int64(nodes.count - shown.count))) more", ["in the table below"])]
+    /// The picture with a pipeline for wide windows. It flows from the top down, so that it can have any length.
+    ///
+    /// - Parameter arrows: Each leads from one row to the next.
+    func showing(rows: [[Node]], arrows: [Arrow]) -> LineagePicture {
+        let (width, boxWidth, space, countMax) = (980, 300, 40, 3)
+        let boxes = rows.enumerated().map { row, nodes in
+            let nodes = Self.bounded(nodes, to: countMax)
+            let left = (width + space - nodes.count * (boxWidth + space)) / 2
+            return nodes.enumerated().map {
+                Box($1, x: left + $0 * (boxWidth + space), y: row * (Self.boxHeight + space), width: boxWidth)
+            }
+        }
+        let paths = arrows.map { from, to in
+            let (start, end) = (
+                boxes[from.row][min(from.index, countMax - 1)], boxes[to.row][min(to.index, countMax - 1)]
+            )
+            let (startX, endX, bend) = (start.x + boxWidth / 2, end.x + boxWidth / 2, end.y - space / 2)
+            return
+                "M\(startX) \(end.y - space)C\(startX) \(bend + 10) \(endX) \(bend - 12) \(endX) \(end.y - 8)v8m-4 -6l4 6l4 -6"
+        }
+        var picture = self
+        picture.drawings[0] = Drawing(
+            shape: "across", width: width, height: rows.count * (Self.boxHeight + space) - space,
+            boxes: Array(boxes.joined()), arrows: Set(paths).sorted().joined())
+        return picture
+    }
+
+    private static func bounded(_ nodes: [Node], to count: Int = sideCountMax) -> [Node] {
+        guard nodes.count > count else { return nodes }
+        let shown = nodes.prefix(count - 1)
+        var others = Node("\(Words.grouped(Int64(nodes.count - shown.count))) more", ["listed under Lineage"])
+        others.isLate = nodes.dropFirst(shown.count).contains(where: \.isLate)
+        return shown + [others]
     }
 
     /// Three columns, each centred.
@@ -64,7 +105,7 @@ package struct LineagePicture: Sendable {
         func column(_ index: Int, _ nodes: [Node]) -> [Box] {
             let top = (height + gap - nodes.count * pitch) / 2
             return nodes.enumerated().map {
-                Box($1, x: index * (boxWidth + space), y: top + $0 * pitch, width: boxWidth, isTopic: index == 1)
+                Box($1, x: index * (boxWidth + space), y: top + $0 * pitch, width: boxWidth)
             }
         }
         func arrow(from: Box, to: Box) -> String {
@@ -83,7 +124,7 @@ package struct LineagePicture: Sendable {
         let (width, margin, trunk) = (310, 30, 12)
         let boxes = (producers + [topic] + consumers).enumerated().map { index, node in
             let x = index == producers.count ? 0 : margin
-            return Box(node, x: x, y: index * pitch, width: width - x, isTopic: x == 0)
+            return Box(node, x: x, y: index * pitch, width: width - x)
         }
         let centre = boxes[producers.count]
         let arrows =
@@ -102,7 +143,7 @@ extension LineagePicture.Box {
     /// of wider ones.
     private static let (nameCountMax, detailCountMax) = (28, 38)
 
-    fileprivate init(_ node: LineagePicture.Node, x: Int, y: Int, width: Int, isTopic: Bool) {
+    fileprivate init(_ node: LineagePicture.Node, x: Int, y: Int, width: Int) {
         let (texts, height) = ([node.name] + node.details.prefix(2), LineagePicture.boxHeight)
         let first = (height - texts.count * Self.lineHeight) / 2 + 13
         self.init(
@@ -112,7 +153,8 @@ extension LineagePicture.Box {
                     words: Self.shortened(text, to: index == 0 ? Self.nameCountMax : Self.detailCountMax),
                     baseline: first + index * Self.lineHeight)
             },
-            tip: texts.joined(separator: "\n"), isTopic: isTopic)
+            tip: texts.joined(separator: "\n"), classes: node.kind.rawValue + (node.isLate ? " behind" : ""),
+            boxHref: node.href)
     }
 
     fileprivate var middle: Int { y + height / 2 }
@@ -120,5 +162,13 @@ extension LineagePicture.Box {
     /// Keeps both ends, because names often differ only in their last part.
     private static func shortened(_ text: String, to count: Int) -> String {
         text.count > count ? "\(text.prefix(count / 2))…\(text.suffix(count / 2 - 1))" : text
+    }
+}
+
+extension LineagePicture.Node {
+    static var example: Self {
+        var node = Self("reports.daily", ["4 hours behind, stopped"])
+        (node.href, node.isLate) = (.group("reports.daily"), true)
+        return node
     }
 }

@@ -65,7 +65,7 @@ extension ReportView {
                     title: "Who writes, who reads",
                     picture: LineagePicture(
                         producers: [.init("payments.billing", ["40 B"])], topic: .init("payments.orders"),
-                        consumers: [.init("reports.daily")])),
+                        consumers: [.example])),
                 .example,
             ], hasColumns: true),
         ReportView(heading: "Costs", intro: "You are in no team yet."),

@@ -26,7 +26,10 @@ package struct DeadLetter: Hashable, Sendable {
             case .connect: ("", ["exception.class.name"], "exception.message", "connector.name")
             case .streams: ("", ["exception"], "message", nil)
             case .spring:
-                ("original-", ["exception-cause-fqcn", "exception-fqcn"], "exception-message", "original-consumer-group")
+                (
+                    "original-", ["exception-cause-fqcn", "exception-fqcn"], "exception-message",
+                    "original-consumer-group"
+                )
             case .share: ("", [], "message", "group")
             }
         }
@@ -55,7 +58,9 @@ package struct DeadLetter: Hashable, Sendable {
         let names = convention.names
         func bytes(_ name: String) -> [UInt8]? { headers.last { $0.name == convention.headerPrefix + name }?.value }
         func text(_ name: String) -> String? {
-            bytes(name).flatMap { $0.isEmpty ? nil : String(String(decoding: $0, as: UTF8.self).prefix(Self.textLengthMax)) }
+            bytes(name).flatMap {
+                $0.isEmpty ? nil : String(String(decoding: $0, as: UTF8.self).prefix(Self.textLengthMax))
+            }
         }
         func number(_ name: String, byteCount: Int) -> Int64? {
             // Spring writes numbers as big-endian bytes, and the others as text.

@@ -52,7 +52,7 @@ extension Draft {
         put(row)
     }
 
-    /// Raises a notice when the budget is used up, and another only after it has recovered in between.
+    /// Keeps a notice up while the budget is used up, also for a topic's new owner. It is delivered only once.
     private mutating func watch(
         _ budget: inout ErrorBudget, allowing allowed: Int64, _ name: String, _ target: Percentage,
         of topic: OwnedTopic, counting noun: String
@@ -62,15 +62,16 @@ extension Draft {
             budget.usedUpAt = nil
             return try endNotices(key)
         }
-        guard budget.usedUpAt == nil else { return }
-        budget.usedUpAt = now
+        let usedUpAt = budget.usedUpAt ?? now
+        budget.usedUpAt = usedUpAt
         let text =
             "Topic '\(topic.name)' has used up the error budget of its \(name) objective of \(target) %. "
             + "The number of \(noun) in \(ErrorBudget.dayCount) days is \(budget.bad), and may be \(allowed)."
         try raise(
             Notice(
                 .objectiveMissed, key: key, to: .team(topic.tenant), about: topic.name, text: text,
-                path: "/topics/\(topic.name)", topic: Notice.Topic(topic), occurrence: "\(name)-\(topic.id)-\(now)"))
+                path: "/topics/\(topic.name)", topic: Notice.Topic(topic), occurrence: "\(name)-\(topic.id)-\(usedUpAt)"
+            ))
     }
 }
 

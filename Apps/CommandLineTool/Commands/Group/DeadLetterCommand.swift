@@ -34,7 +34,8 @@ struct DeadLetterList: ParsableCommand, PortalCommand {
             letters += $0
             return letters.count < limit
         }
-        let listing = Listing(name: "letters", rows: Array(letters.prefix(Int(clamping: limit))), whenEmpty: "no dead letters")
+        let listing = Listing(
+            name: "letters", rows: Array(letters.prefix(Int(clamping: limit))), whenEmpty: "no dead letters")
         try context.show(listing, as: outputOptions.output)
     }
 }
@@ -88,9 +89,11 @@ struct DeadLetterResend: ParsableCommand, PortalCommand {
             let body = LettersToResend(letters: Array(chosen[start...].prefix(Self.batchCount)))
             let part: ResentLetters = try await portal.call(topic.call(.post, "dead-letters", "resend", body: body))
             outcome = ResentLetters(
-                sent: outcome.sent + part.sent, skipped: outcome.skipped + part.skipped, failed: outcome.failed + part.failed)
+                sent: outcome.sent + part.sent, skipped: outcome.skipped + part.skipped,
+                failed: outcome.failed + part.failed)
         }
-        try context.show(ResendReport(outcome: outcome, document: JSONValue(parsing: outcome.json())), as: outputOptions.output)
+        try context.show(
+            ResendReport(outcome: outcome, document: JSONValue(parsing: outcome.json())), as: outputOptions.output)
         if !outcome.failed.isEmpty { throw UnhealthyResult() }
     }
 }

@@ -6,6 +6,7 @@ struct GroupCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "group", abstract: "Inspects consumer groups and moves their offsets.",
         subcommands: [
-            GroupList.self, GroupDescribe.self, GroupLag.self, GroupHistory.self, GroupResetOffsets.self, GroupDelete.self,
+            GroupList.self, GroupDescribe.self, GroupLag.self, GroupHistory.self, GroupResetOffsets.self,
+            GroupDelete.self,
         ])
 }

@@ -5,7 +5,7 @@ internal import AdminProtocol
 internal import Metering
 internal import MyelinClient
 package import Primitives
-internal import Tenancy
+package import Tenancy
 package import Usage
 internal import UsageStore
 internal import WireProtocol
@@ -17,6 +17,10 @@ package struct TopicAudit: Sendable {
     package var evidence: TopicEvidence
     package var completeness: Completeness
     package var freshness: Freshness
+    /// What the topic's partitions lack now; nil if all replicas are in sync.
+    package var impairment: TopicHealth?
+    /// Nil if the topic has none, and in the audits of the job that measures them.
+    package var objectives: TopicObjectives?
 
     /// Whether no figure rests on an estimate of how many offsets are transaction markers.
     package var isExact: Bool { completeness.estimated.isEmpty }
@@ -38,6 +42,7 @@ extension ClusterEnvironment {
         _ topic: String, in times: ClosedRange<Timestamp>,
         groups shows: ([GroupEvidence]) async throws -> [GroupEvidence] = { $0 }
     ) async throws -> TopicAudit {
+        try requireAnswers()
         guard let description = try await admin.describeTopics([topic]).first, description.error?.code != .notFound
         else { throw TenancyRefusal.notFound("topic", name: topic) }
         if let error = description.error { throw error }
@@ -54,7 +59,7 @@ extension ClusterEnvironment {
         }
         return TopicAudit(
             topic: topic, times: times, evidence: evidence, completeness: completeness,
-            freshness: Freshness(of: evidence, at: .now))
+            freshness: Freshness(of: evidence, at: .now), impairment: health.impairment(of: topic))
     }
 
     /// The milliseconds within which the brokers of a topic report a read.

@@ -14,7 +14,7 @@ package struct PipelineAudit: Sendable {
 }
 
 extension SelfService {
-    private static let hopCountMax = 10
+    package static let hopCountMax = 10
 
     /// Members of the owning tenant see all groups. Members of a tenant with read access see their own.
     ///
@@ -80,9 +80,16 @@ extension SelfService {
     private func audit(
         _ view: TopicView, in times: ClosedRange<Timestamp>, for account: Account
     ) async throws -> TopicAudit {
-        try await environment(view.topic.environment).audit(view.topic.name, in: times) { groups in
+        var audit = try await environment(view.topic.environment).audit(view.topic.name, in: times) { groups in
             guard view.role == nil else { return groups }
-            return try await store.read { rows in try groups.filter { try rows.isMember(account, of: $0.name) } }
+            return try await store.read { rows in
+                try groups.filter { group in
+                    let tenant = try rows.tenant(ofGroup: group.name, in: view.topic.environment)
+                    return try rows.role(of: account, in: tenant ?? "") != nil
+                }
+            }
         }
+        audit.objectives = try await store.read { try $0.objectives(of: view.topic) }
+        return audit
     }
 }

@@ -19,11 +19,15 @@ extension ClusterEnvironment {
     }
 
     /// The committed records in some short ranges of a topic's partitions.
-    func records(of topic: String, in ranges: [(partition: Int32, offsets: Range<Offset>)]) async throws -> [ConsumerRecord] {
+    func records(of topic: String, in ranges: [(partition: Int32, offsets: Range<Offset>)]) async throws
+        -> [ConsumerRecord]
+    {
         try await within(.seconds(10)) {
             var records: [ConsumerRecord] = []
             for (index, offsets) in ranges {
-                try await read(TopicPartition(topic: topic, partition: PartitionIndex(index)), offsets) { records += $0 }
+                try await read(TopicPartition(topic: topic, partition: PartitionIndex(index)), offsets) {
+                    records += $0
+                }
             }
             return records
         }
@@ -65,7 +69,8 @@ extension ClientError {
 
 extension DeadLetter {
     init?(_ record: Record) {
-        self.init(headers: record.headers.map { (String(decoding: $0.key.array, as: UTF8.self), $0.value?.array ?? []) })
+        self.init(
+            headers: record.headers.map { (String(decoding: $0.key.array, as: UTF8.self), $0.value?.array ?? []) })
     }
 
     /// The record that failed, with a header that says where its letter is.

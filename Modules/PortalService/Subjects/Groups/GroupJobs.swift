@@ -29,7 +29,9 @@ extension PortalWorker {
         let groups = await environment.groupMemory.all.filter { !$0.isStale }
         let ended = gone + groups.filter { told.contains($0.name) && $0.isMoving }.map(\.name)
         let stalled = try await store.read { rows in
-            try groups.filter { try $0.isStalled && !told.contains($0.name) && rows.tenant(ofGroup: $0.name, in: name) != nil }
+            try groups.filter {
+                try $0.isStalled && !told.contains($0.name) && rows.tenant(ofGroup: $0.name, in: name) != nil
+            }
         }
         guard !stalled.isEmpty || !ended.isEmpty else { return }
         try await store.change { draft in

@@ -35,7 +35,8 @@ extension SelfService {
         // Only the records tell which masks apply. A second scan may find new ones, so it is checked like the first.
         var masked = topic
         while true {
-            let lacking = try await masks(ofOriginsOf: found.records, in: topic.environment).subtracting(masked.maskedFields)
+            let lacking = try await masks(ofOriginsOf: found.records, in: topic.environment).subtracting(
+                masked.maskedFields)
             guard !lacking.isEmpty else { break }
             masked.maskedFields += lacking.sorted()
             found = try await RecordScan(of: masked, query, registry: registry(of: topic, for: account)).run()
@@ -49,7 +50,8 @@ extension SelfService {
                 let obstacle = record.deadLetter.obstacleToResending(hasValue: record.value != nil)
                 return SeenLetter(
                     record: record,
-                    resending: try rows.find(Resending.self, Resending.id(topic, partition: record.partition, offset: record.offset)),
+                    resending: try rows.find(
+                        Resending.self, Resending.id(topic, partition: record.partition, offset: record.offset)),
                     obstacle: obstacle ?? refusals[record.deadLetter?.topic ?? ""])
             }
         }
@@ -72,7 +74,10 @@ extension SelfService {
     private func masks(ofOriginsOf records: [SeenRecord], in environment: String) async throws -> Set<String> {
         try await store.read { rows in
             let origins = Set(records.compactMap(\.deadLetter?.topic))
-            return Set(try origins.flatMap { try rows.find(OwnedTopic.self, OwnedTopic.id(environment, $0))?.maskedFields ?? [] })
+            return Set(
+                try origins.flatMap {
+                    try rows.find(OwnedTopic.self, OwnedTopic.id(environment, $0))?.maskedFields ?? []
+                })
         }
     }
 }

@@ -80,7 +80,8 @@ extension SelfService {
         await environment.groupMemory.forget([name])
     }
 
-    package func editableGroup(_ name: String, in environment: String?, by account: Account) async throws -> GroupStatus {
+    package func editableGroup(_ name: String, in environment: String?, by account: Account) async throws -> GroupStatus
+    {
         let group = try await group(name, in: environment, for: account)
         guard group.mayEdit else {
             let owner = group.tenant.map { "the role 'developer' in tenant '\($0)'" }
@@ -116,7 +117,8 @@ extension Admin.OffsetTarget {
         let time = word.count == 13 ? Int64(word).map { Timestamp($0) } : nil
         guard let time = time ?? TypedTime.parse(text, at: .now), time.rawValue >= 0 else {
             throw TenancyRefusal.invalid(
-                field: "to", "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
+                field: "to",
+                "has to be earliest, latest, yesterday, an age such as 2h, or a time such as 2027-12-31T18:00",
                 validValue: "yesterday")
         }
         return (.with { ($0.kind, $0.timestamp) = (.timestamp, time) }, "\(time.rawValue)")

@@ -59,13 +59,18 @@ extension SelfService {
         }
         var outcome = ResendOutcome(skipped: zip(letters, isReserved).filter { !$0.1 }.map(\.0.record.place))
         for (each, error) in zip(reserved, errors) {
-            if let error { outcome.failed.append((each.record.place, error.withoutRecords)) } else { outcome.sent.append(each.record.place) }
+            if let error {
+                outcome.failed.append((each.record.place, error.withoutRecords))
+            } else {
+                outcome.sent.append(each.record.place)
+            }
         }
         return outcome
     }
 
     /// Why the account may not send dead letters of `source` to the topic `name`; nil if it may.
-    func refusal(toResendFrom source: OwnedTopic, to name: String, for account: Account) async throws -> TenancyRefusal? {
+    func refusal(toResendFrom source: OwnedTopic, to name: String, for account: Account) async throws -> TenancyRefusal?
+    {
         guard name != source.name else { return .conflict("the letter names its own topic as the original one") }
         do {
             let origin = try await store.read { rows in
@@ -131,8 +136,11 @@ extension ConsumerRecord {
 extension ClientError {
     /// The cause in words that quote no record, since a broker's message about an invalid record can.
     fileprivate var withoutRecords: String {
-        guard provesNothingStored else { return "the cluster did not confirm it, so it may or may not have been stored" }
+        guard provesNothingStored else {
+            return "the cluster did not confirm it, so it may or may not have been stored"
+        }
         guard case .refused(let code) = reason else { return message }
-        return code == "INVALID_RECORD" ? "the original topic refuses it as invalid" : "the cluster refuses it with \(code)"
+        return code == "INVALID_RECORD"
+            ? "the original topic refuses it as invalid" : "the cluster refuses it with \(code)"
     }
 }

@@ -16,6 +16,8 @@ package struct SeenLink: Sendable {
     package let topicTenant: String
     /// What went over the edge in the period; nil if the account may not see it.
     package let traffic: Traffic?
+    /// Whether the user is an application of one of the account's tenants.
+    package let showsApplication: Bool
 
     package var edge: LineageEdge { link.edge }
 }
@@ -123,7 +125,13 @@ extension SelfService {
                 let user = try rows.tenant(prefixing: link.edge.principal)
                 let owner = try rows.owner(ofTopic: link.edge.topic, in: environment.name)
                 let isOwn = try [user, owner].contains { try rows.role(of: account, in: $0) != nil }
-                return (link: link, user: user, owner: owner, showsVolume: isOwn || link.edge.topic == topic)
+                let application = ClientApplication.id(environment.name, link.edge.principal)
+                let showsApplication =
+                    try rows.role(of: account, in: user) != nil && rows.find(ClientApplication.self, application) != nil
+                return (
+                    link: link, user: user, owner: owner, showsVolume: isOwn || link.edge.topic == topic,
+                    showsApplication: showsApplication
+                )
             }
         }
         let flows = try await environment.usage.read { usage in
@@ -132,10 +140,11 @@ extension SelfService {
             }
         }
         let flowsOfUser = Dictionary(grouping: flows, by: \.principal)
-        return ends.map { link, user, owner, showsVolume in
+        return ends.map { link, user, owner, showsVolume, showsApplication in
             SeenLink(
                 link: link, userTenant: user, topicTenant: owner,
-                traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil)
+                traffic: showsVolume ? link.edge.traffic(in: flowsOfUser[link.edge.principal] ?? []) : nil,
+                showsApplication: showsApplication)
         }
     }
 

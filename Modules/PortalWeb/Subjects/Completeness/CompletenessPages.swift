@@ -5,11 +5,12 @@ internal import Primitives
 internal import Tenancy
 internal import Usage
 
-// Whether a topic's events have arrived, and in time.
+// Whether a topic's records have arrived, and in time.
 extension PortalPages {
     var completenessPages: [PageRoute] {
         [
             .get(.completeness(of: ":topic"), showCompleteness),
+            .get(.pipeline, showPipeline),
             .get(.objectives(of: ":topic"), showObjectivesForm),
             .post(.objectives(of: ":topic"), setObjectives),
         ]
@@ -20,27 +21,55 @@ extension PortalPages {
         let view = try await service.entry(of: name, in: visit.environment, for: visit.account)
         let audit = try await service.completeness(
             of: name, in: visit.environment, from: from, to: visit.values.filled("to"), for: visit.account)
-        let objectives = try await service.objectives(of: name, in: visit.environment, for: visit.account)
-        let path = href(.completeness(of: name), in: view.topic.environment)
+        let environment = view.topic.environment
         let periods = [("1 hour", "1h"), ("24 hours", "24h"), ("7 days", "7d")].map {
-            PageLink($0, path.with("from", $1), isCurrent: $1 == from)
+            PageLink($0, href(.completeness(of: name), in: environment).with("from", $1), isCurrent: $1 == from)
         }
-        var report = ReportView(
-            heading: "Completeness of \(name)",
-            intro: "What became of the events that were written from \(TimeText(audit.times.lowerBound).exact) to "
-                + "\(TimeText(audit.times.upperBound).exact).",
-            links: periods + [PageLink("The topic", href(view.topic))], facts: audit.facts,
-            panels: [audit.gapsPanel, Self.panel(of: objectives), audit.groupsPanel, audit.hoursPanel], hasColumns: true
-        )
-        if !audit.isExact { report.warnings = ["Some figures are estimates, because transactions also take offsets."] }
+        var objectives = Self.panel(of: audit.objectives)
         if view.mayEdit {
-            report.buttons = [
-                PageLink(
-                    objectives == nil ? "Set objectives" : "Change the objectives",
-                    href(.objectives(of: name), in: view.topic.environment))
+            let label = audit.objectives == nil ? "Set objectives" : "Change the objectives"
+            objectives.link = PageLink(label, href(.objectives(of: name), in: environment))
+        }
+        let groups = audit.groupsPanel { href(.group($0), in: environment) }
+        let parts: [(any PageContent)?] = [
+            PeriodChoice(sentence: Self.period(audit.times), periods: periods), Tiles(audit.facts),
+            audit.isExact ? nil : Callout("Some figures are estimates, because transactions also take offsets."),
+            audit.gapsPanel, Stack([groups, objectives], as: .columns), audit.hoursPanel,
+        ]
+        return topicPage(.completeness, of: view, visit, Stack(parts))
+    }
+
+    @Sendable private func showPipeline(_ visit: Visit) async throws -> PageAnswer {
+        let environment = try service.environment(visit.environment).name
+        let pipeline = try await service.completeness(
+            ofPipeline: visit.values["topics"], in: environment, from: visit.values.filled("from"),
+            to: visit.values.filled("to"), for: visit.account)
+        let rows = pipeline.hops.map { audit, hop -> [TableView.Cell] in
+            let (total, missed) = (audit.completeness.total, hop.reading?.missed ?? 0)
+            return [
+                .init(audit.topic, href: href(.completeness(of: audit.topic), in: environment)),
+                .init(hop.verdict.word, isWarning: hop.verdict == .incomplete),
+                .init(hop.group ?? "–", href: hop.group.map { href(.group($0), in: environment) }),
+                .init(Words.grouped(total.written)), .init(Words.grouped(total.lost), isWarning: total.lost > 0),
+                .init(hop.reading.map { Words.grouped($0.read) } ?? "–"),
+                .init(hop.reading == nil ? "–" : Words.grouped(missed), isWarning: missed > 0),
             ]
         }
-        return .page(PageView(report, at: .topics))
+        let columns: [TableView.Column] =
+            [.text("Topic"), .text("Verdict"), .text("Passed on by")]
+            + ["Written", "Lost", "Read", "Missed"].map { .figure($0) }
+        let verdict = pipeline.firstDisagreement.map { Callout("The first hop that differs is \($0).", .warning) }
+        return .page(
+            PageView(
+                PageHead(heading: "Completeness of a pipeline", intro: Self.period(pipeline.times)), at: .topics,
+                [
+                    verdict ?? Callout("All hops agree.", .good),
+                    Panel(title: "Hop by hop", table: TableView(columns: columns, rows: rows)),
+                ]))
+    }
+
+    private static func period(_ times: ClosedRange<Timestamp>) -> String {
+        "The records that were written from \(TimeText(times.lowerBound).exact) to \(TimeText(times.upperBound).exact)."
     }
 
     private static func panel(of objectives: TopicObjectives?) -> Panel {
@@ -55,8 +84,8 @@ extension PortalPages {
         }
         var rows: [[TableView.Cell]] = []
         if let objective = objectives?.completeness {
-            let terms = "\(objective.target.percentage) % of events reach \(objective.target.group ?? "every group")"
-            rows.append(row("Complete", terms, objective.budget, allowed: objective.allowed, unit: "event"))
+            let terms = "\(objective.target.percentage) % of records reach \(objective.target.group ?? "every group")"
+            rows.append(row("Complete", terms, objective.budget, allowed: objective.allowed, unit: "record"))
         }
         if let objective = objectives?.freshness {
             let target = objective.target
@@ -64,7 +93,7 @@ extension PortalPages {
                 target.lagMinutesMax.map {
                     "\(target.group ?? "every group") is at most \(Words.count($0, "minute")) behind"
                 },
-                target.silenceMinutesMax.map { "the last event is at most \(Words.count($0, "minute")) old" },
+                target.silenceMinutesMax.map { "the last record is at most \(Words.count($0, "minute")) old" },
             ]
             let terms =
                 "\(target.percentage) % of the time, \(conditions.compactMap(\.self).joined(separator: " and "))"
@@ -80,26 +109,57 @@ extension PortalPages {
     }
 }
 
+/// The period of a page's figures, and links to others.
+struct PeriodChoice: PageContent {
+    static let template = Template("period", PackageResources.period_mustache)
+    static let examples = [
+        PeriodChoice(
+            sentence: "The records that were written today.",
+            periods: [PageLink("1 hour", .completeness(of: "payments.orders"), isCurrent: true)])
+    ]
+
+    let sentence: String
+    let periods: [PageLink]
+}
+
+extension Completeness.Verdict {
+    fileprivate var word: String {
+        switch self {
+        case .complete: "Complete"
+        case .pending: "Complete so far"
+        case .unverified: "Not proved"
+        case .incomplete: "Incomplete"
+        }
+    }
+}
+
 extension TopicAudit {
     /// The verdict and the freshness, for the topic's page.
-    var summary: String {
-        let latest = freshness.writtenAt.map { " The last event was written \(TimeText($0).ago)." } ?? ""
-        guard completeness.total.written > 0 || completeness.verdict != .complete else {
-            return "No event was counted in the last 24 hours.\(latest)"
-        }
-        return "The last 24 hours are \(verdict.figure.lowercased()): \(verdict.meaning).\(latest)"
-    }
+    var summary: String { "The last 24 hours are \(verdict.figure.lowercased()): \(verdict.meaning)." }
 
+    /// The worst that is known: a gap, a used-up objective, or replicas that are out of sync.
     var verdict: Fact {
-        let (figure, meaning) =
+        func warning(_ figure: String, _ meaning: String) -> Fact {
+            Fact(fact: "Verdict", figure: figure, meaning: meaning, isWarning: true)
+        }
+        let word = completeness.verdict.word
+        if completeness.verdict == .incomplete { return warning(word, "records were lost or missed") }
+        if let objective = objectives?.completeness, objective.budget.bad > objective.allowed {
+            return warning("Objective missed", "too many records were lost or missed in \(ErrorBudget.dayCount) days")
+        }
+        if let objective = objectives?.freshness, objective.budget.bad > objective.allowed {
+            return warning("Objective missed", "no record is known to be missing, but too many were late")
+        }
+        if let impairment { return warning("At risk", impairment.summary) }
+        let meaning =
             switch completeness.verdict {
-            case .complete where completeness.total.readings.isEmpty: ("Complete", "every event is stored")
-            case .complete: ("Complete", "every event is stored and was read")
-            case .pending: ("Complete so far", "some events wait to be read or counted")
-            case .unverified: ("Not proved", "nothing is known to be missing, but some reads cannot be proved")
-            case .incomplete: ("Incomplete", "events were lost or missed")
+            case .pending: "some records wait to be read or counted"
+            case .unverified: "nothing is known to be missing, but some reads cannot be proved"
+            case _ where completeness.total.written == 0: "no record was written"
+            case _ where completeness.total.readings.isEmpty: "every record is stored"
+            default: "every record is stored and was read"
             }
-        return Fact(fact: "Verdict", figure: figure, meaning: meaning, isWarning: completeness.verdict == .incomplete)
+        return Fact(fact: "Verdict", figure: word, meaning: meaning)
     }
 
     fileprivate var facts: [Fact] {
@@ -108,38 +168,40 @@ extension TopicAudit {
             verdict,
             Fact(
                 fact: "Written", figure: Words.grouped(total.written),
-                meaning: uncounted > 0 ? "and about \(Words.grouped(uncounted)) not counted yet" : "events"),
+                meaning: uncounted > 0 ? "and about \(Words.grouped(uncounted)) not counted yet" : "records"),
             Fact(
                 fact: "Lost", figure: Words.grouped(total.lost), meaning: "after they were written",
                 isWarning: total.lost > 0),
             Fact(
-                fact: "Last event", figure: freshness.writtenAt.map { TimeText($0).ago } ?? "None",
+                fact: "Last record", figure: freshness.writtenAt.map { TimeText($0).ago } ?? "None",
                 meaning: freshness.writtenAt.map { TimeText($0).exact } ?? "was seen yet"),
         ]
     }
 
-    fileprivate var groupsPanel: Panel {
+    fileprivate func groupsPanel(href: (String) -> PagePath) -> Panel {
         let rows = completeness.total.readings.sorted { $0.key < $1.key }.map { group, reading -> [TableView.Cell] in
+            let lag = freshness.lagMilliseconds[group]
             let notes = [
-                freshness.lagMilliseconds[group].map {
-                    $0 < 1_000 ? "up to date" : "\(Words.duration(milliseconds: $0)) behind"
-                },
                 reading.unverified > 0 ? "\(Words.grouped(reading.unverified)) not proved" : nil,
                 reading.beforeStart > 0 ? "\(Words.grouped(reading.beforeStart)) before it began" : nil,
             ]
             return [
-                .init(group, note: notes.compactMap(\.self).joined(separator: ", ")),
+                .init(group, note: notes.compactMap(\.self).joined(separator: ", "), href: href(group)),
+                .init(
+                    lag.map { $0 < 1_000 ? "–" : Words.duration(milliseconds: $0) } ?? "not known",
+                    isWarning: lag ?? 0 >= 60_000),
                 .init(Words.grouped(reading.read)),
                 .init(Words.grouped(reading.pending)),
                 .init(Words.grouped(reading.missed), isWarning: reading.missed > 0),
             ]
         }
         return Panel(
-            title: "Groups of readers", text: rows.isEmpty ? "No group has read these events." : nil,
-            table: TableView(["Group", "Read", "Waiting", "Missed"], rows: rows))
+            title: "Consumer groups", text: rows.isEmpty ? "No group has read these records." : nil,
+            table: TableView(["Group", "Behind", "Read", "Waiting", "Missed"], rows: rows))
     }
 
-    fileprivate var gapsPanel: Panel {
+    /// Nil if there are no gaps.
+    fileprivate var gapsPanel: Panel? {
         let rows = completeness.gaps.map { gap -> [TableView.Cell] in
             let (first, last) = (gap.offsets.lowerBound.rawValue, gap.offsets.upperBound.rawValue - 1)
             let place =
@@ -149,9 +211,7 @@ extension TopicAudit {
                 .init(gap.words, note: place, isWarning: gap.kind.isFailure), .init(Words.grouped(gap.recordCount)),
             ]
         }
-        return Panel(
-            title: "Gaps", text: rows.isEmpty ? "There are none." : nil,
-            table: TableView(["What happened, and where", "Events"], rows: rows))
+        return TableView(["What happened, and where", "Records"], rows: rows).map { Panel(title: "Gaps", table: $0) }
     }
 
     fileprivate var hoursPanel: Panel {
@@ -167,7 +227,7 @@ extension TopicAudit {
         }
         return Panel(
             title: "Hour by hour",
-            text: rows.isEmpty ? "No event was counted." : "“Read” is the figure of the group that has read least.",
+            text: rows.isEmpty ? "No record was counted." : "“Read” is the figure of the group that has read least.",
             table: TableView(["Hour (UTC)", "Written", "Stored", "Read"], rows: rows))
     }
 }

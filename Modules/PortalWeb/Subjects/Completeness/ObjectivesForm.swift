@@ -62,20 +62,22 @@ extension PortalPages {
 
     private func objectivesForm(of topic: OwnedTopic, _ values: FormValues, _ visit: Visit) -> FormView {
         func group(_ name: String) -> FormField {
-            .name(name, "For which group of readers?", values, help: "Empty: for every group.", isOptional: true)
+            .name(name, "For which consumer group?", values, help: "Empty: for every group.", isOptional: true)
         }
         let complete: [FormField] = [
             .text(
-                "completeness.percent", "Percentage of events that have to arrive", values,
+                "completeness.percent", "Percentage of records that have to arrive", values,
                 help: "For example 99.99. Empty: no such objective."), group("completeness.group"),
         ]
         let fresh: [FormField] = [
             .text(
                 "freshness.percent", "Percentage of the time in which it has to be fresh", values,
                 help: "For example 99. Empty: no such objective."),
-            .text("freshness.lagMinutes", "Minutes that readers may be behind", values, help: "Empty: any number."),
             .text(
-                "freshness.silenceMinutes", "Minutes that may pass without an event", values, help: "Empty: any number."
+                "freshness.lagMinutes", "Minutes that a consumer group may be behind", values,
+                help: "Empty: any number."),
+            .text(
+                "freshness.silenceMinutes", "Minutes that may pass without a record", values, help: "Empty: any number."
             ),
             group("freshness.group"),
         ]

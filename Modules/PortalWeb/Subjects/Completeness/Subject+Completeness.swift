@@ -7,11 +7,14 @@ extension Subject {
     static let completeness = Subject(
         routes: \.completenessRoutes,
         pages: \.completenessPages,
+        contents: [PeriodChoice.self],
+        styles: [PackageResources.period_css],
         jobs: [.objectives],
         indexedMembers: ["nextAttemptAt"])
 }
 
 extension PagePath {
+    static let pipeline = PagePath("completeness")
     static func completeness(of topic: String) -> PagePath { PagePath("topics", topic, "completeness") }
     static func objectives(of topic: String) -> PagePath { PagePath("topics", topic, "objectives") }
 }

@@ -28,7 +28,9 @@ extension PortalPages {
 
     @Sendable private func showDeadLetters(_ visit: Visit) async throws -> PageAnswer {
         let sentCount = visit.values.filled("sent").flatMap { Int64($0) }
-        let news = sentCount.map { $0 == 0 ? "Nothing was sent: that was done before." : "Sent \(Words.count($0, "record")) again." }
+        let news = sentCount.map {
+            $0 == 0 ? "Nothing was sent: that was done before." : "Sent \(Words.count($0, "record")) again."
+        }
         return try await lettersPage(visit, news: news.map { Callout($0, .good) })
     }
 
@@ -89,7 +91,9 @@ extension SeenLetter {
     fileprivate func row(csrf: String, sendingAt href: PagePath) -> [TableView.Cell] {
         let letter = record.deadLetter
         let error = letter?.error?.split(separator: ".").last.map(String.init)
-        let reason = letter?.reason == FieldMask.placeholder ? "The reason is hidden: it may quote masked fields." : letter?.reason
+        let reason =
+            letter?.reason == FieldMask.placeholder
+            ? "The reason is hidden: it may quote masked fields." : letter?.reason
         let value = record.value.map { $0.count > 200 ? "\($0.prefix(200))…" : $0 }
         let about = [record.key.map { "key \($0.prefix(60))" }, TimeText(record.timestamp).ago]
         let origin = [
@@ -103,7 +107,8 @@ extension SeenLetter {
             .init(error ?? reason ?? "No reason is given", note: error == nil ? nil : reason),
             .init(value ?? "no value", note: about.compactMap(\.self).joined(separator: ", "), isCode: true),
             .init(letter?.topic ?? "–", note: origin.compactMap(\.self).joined(separator: ", ")),
-            .init(state, note: resending.map { "by \($0.sentBy)" } ?? obstacle?.words, button: canBeSent ? button : nil),
+            .init(
+                state, note: resending.map { "by \($0.sentBy)" } ?? obstacle?.words, button: canBeSent ? button : nil),
         ]
     }
 

@@ -9,11 +9,13 @@ extension APIServer {
     var deadLetterRoutes: [Route] {
         [
             Route(
-                .get, "topics/{topic}/dead-letters", "The records of a dead-letter topic with their reasons, newest first",
+                .get, "topics/{topic}/dead-letters",
+                "The records of a dead-letter topic with their reasons, newest first",
                 .viewer, query: [.letterCursor, .environment], use: deadLetters
             ).offered(on: .deadLetters(in: ":topic"), by: "dead-letter list"),
             Route(
-                .post, "topics/{topic}/dead-letters/resend", "Send dead letters to their original topics, each only once",
+                .post, "topics/{topic}/dead-letters/resend",
+                "Send dead letters to their original topics, each only once",
                 .developer, query: [.environment], use: resend
             ).offered(on: .deadLetters(in: ":topic"), by: "dead-letter resend"),
         ]
@@ -21,12 +23,15 @@ extension APIServer {
 
     private func deadLetters(_ call: Call) async throws -> OK<List<DeadLetterView>> {
         let (letters, next) = try await service.deadLetters(
-            in: call.path("topic"), in: call.query(.environment), before: call.query(.letterCursor), for: call.account, from: call.host)
+            in: call.path("topic"), in: call.query(.environment), before: call.query(.letterCursor), for: call.account,
+            from: call.host)
         return OK(List(items: letters.map(DeadLetterView.init), next: next))
     }
 
     private func resend(_ call: Call, _ body: LettersToResend) async throws -> OK<ResentLetters> {
-        func reference(_ place: LetterPlace) -> LetterReference { .init(partition: place.partition, offset: place.offset) }
+        func reference(_ place: LetterPlace) -> LetterReference {
+            .init(partition: place.partition, offset: place.offset)
+        }
         let outcome = try await service.resend(
             body.letters.map { LetterPlace(partition: $0.partition, offset: $0.offset) }, of: call.path("topic"),
             in: call.query(.environment), by: call.account)

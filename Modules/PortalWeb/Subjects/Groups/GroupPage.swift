@@ -44,11 +44,15 @@ extension PortalPages {
         if let first = known.min(), let last = known.max(), first < last, let topic = topics.first {
             let step = Int(period.history(of: topic).stepMilliseconds)
             let times = stride(from: first.rawValue, through: last.rawValue, by: step).map { Timestamp($0) }
-            let series = zip(topics, histories).map { topic, lags in TimeChart.Series(topic.name, times.map { lags[$0] }) }
+            let series = zip(topics, histories).map { topic, lags in
+                TimeChart.Series(topic.name, times.map { lags[$0] })
+            }
             panel = Panel(title, times: times, series, words: Words.grouped)
         }
         let path = href(.group(group.name), in: group.environment)
-        panel.link = period == .hour ? PageLink("The last 24 hours", path.with("period", "day")) : PageLink("The last hour", path)
+        panel.link =
+            period == .hour
+            ? PageLink("The last 24 hours", path.with("period", "day")) : PageLink("The last hour", path)
         return panel
     }
 
@@ -56,7 +60,9 @@ extension PortalPages {
         var readers: [String: String] = [:]
         for member in group.members {
             for (topic, indices) in member.assignment {
-                for index in indices { readers["\(topic)/\(index)"] = member.clientID.isEmpty ? "a member" : member.clientID }
+                for index in indices {
+                    readers["\(topic)/\(index)"] = member.clientID.isEmpty ? "a member" : member.clientID
+                }
             }
         }
         let partitions = group.topics.flatMap { topic in topic.partitions.map { (topic: topic.name, lag: $0) } }
@@ -92,7 +98,9 @@ extension GroupStatus {
             return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
         }
         var age = behind == nil ? "no record waits long" : "the age of the oldest of them"
-        if case .catchingUp(let seconds) = cause { age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))" }
+        if case .catchingUp(let seconds) = cause {
+            age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
+        }
         return [
             Fact(
                 fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag),

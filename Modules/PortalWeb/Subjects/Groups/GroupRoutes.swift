@@ -64,7 +64,9 @@ extension APIServer {
         return OK(
             MovedOffsets(
                 dryRun: isDryRun, repeated: replay.repeatedCount, skipped: replay.skippedCount,
-                partitions: replay.moves.map { .init(topic: $0.topic, partition: $0.partition, from: $0.from, to: $0.to) }))
+                partitions: replay.moves.map {
+                    .init(topic: $0.topic, partition: $0.partition, from: $0.from, to: $0.to)
+                }))
     }
 
     private func delete(_ call: Call) async throws -> Done {

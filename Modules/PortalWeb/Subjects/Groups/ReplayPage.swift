@@ -17,7 +17,8 @@ extension PortalPages {
         var form = form(replaying: group, to: visit.values["to"], visit)
         do {
             let replay = try await service.reset(
-                group: group.name, topic: visit.values.filled("topic"), to: visit.values["to"], isDryRun: visit.isPreview,
+                group: group.name, topic: visit.values.filled("topic"), to: visit.values["to"],
+                isDryRun: visit.isPreview,
                 in: group.environment, by: visit.account)
             guard visit.isPreview else { return .seeOther(href(.group(group.name), in: group.environment), .saved) }
             return page(replaying: group, form, preview(of: replay, for: group, visit))
@@ -31,7 +32,8 @@ extension PortalPages {
     private func page(replaying group: GroupStatus, _ form: FormView, _ preview: Panel? = nil) -> PageAnswer {
         let head = PageHead(
             heading: "Replay \(group.name)",
-            intro: "This moves the group’s offsets, so that its consumers go on from there. No other group is affected.")
+            intro: "This moves the group’s offsets, so that its consumers go on from there. No other group is affected."
+        )
         let running = "Stop its consumers first: it has \(Words.count(Int64(group.members.count), "member"))."
         let warning = group.members.isEmpty || form.problem != nil ? nil : Callout(running, .warning)
         var page = PageView(head, at: .groups, [warning, preview, form])
@@ -43,7 +45,8 @@ extension PortalPages {
         let topics = group.topics.map { ($0.name, $0.name) }
         let fields: [FormField] = [
             .hidden("preview", "1"),
-            .choice("topic", "Topic", visit.values["topic"], (topics.count == 1 ? [] : [("", "All its topics")]) + topics),
+            .choice(
+                "topic", "Topic", visit.values["topic"], (topics.count == 1 ? [] : [("", "All its topics")]) + topics),
             FormField(
                 name: "to", label: "Read from", value: target,
                 help: "yesterday, an age such as 2h, or a time such as 2027-12-31 18:00 (UTC). “earliest” reads all "

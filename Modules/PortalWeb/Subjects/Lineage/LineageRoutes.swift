@@ -13,20 +13,23 @@ internal import Usage
 extension APIServer {
     var lineageRoutes: [Route] {
         let exporting: [Parameter] = [.environment, .lineageDays, .datasetNamespace] + .paging
+        let forCatalogues = "Data catalogues read it, not people."
         return [
             Route(
                 .get, "topics/{topic}/lineage", "Who was seen writing and reading a topic, and the graph around it",
-                .viewer, query: [.environment, .lineageDays, .lineageDepth], use: lineage),
+                .viewer, query: [.environment, .lineageDays, .lineageDepth], use: lineage
+            ).offered(on: .lineage(of: ":topic"), by: "lineage"),
             Route(
                 .get, "topics/{topic}/impact", "Who breaks if a topic goes", .viewer,
-                query: [.environment, .lineageDays], use: impact),
+                query: [.environment, .lineageDays], use: impact
+            ).offered(on: .lineage(of: ":topic"), .editTopic(":topic"), by: "lineage"),
             Route(
                 .get, "tenants/{tenant}/openlineage", "A tenant's applications as OpenLineage events", .viewer,
                 query: exporting
-            ) { try await openLineage($0, of: $0.path("tenant")) },
+            ) { try await openLineage($0, of: $0.path("tenant")) }.offered(by: "lineage", gap: forCatalogues),
             Route(.get, "openlineage", "All applications as OpenLineage events", .platformAdmin, query: exporting) {
                 try await openLineage($0, of: nil)
-            },
+            }.offered(by: "lineage", gap: forCatalogues),
         ]
     }
 

@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metering
+internal import PortalService
+internal import Tenancy
+internal import Usage
+
+/// A topic's lineage with the lag of its readers, as pictures and as a table.
+struct LineageWalk: Sendable {
+    let lineage: TopicLineage
+    /// By topic, the groups that the account may see.
+    let groups: [String: [GroupStatus]]
+    /// Puts an address into the topic's environment.
+    let href: @Sendable (PagePath) -> PagePath
+
+    /// The topic between its own writers and readers.
+    var neighbours: LineagePicture {
+        LineagePicture(producers: links(at: -1).map(node), topic: centre, consumers: links(at: 1).map(node))
+    }
+
+    /// All hops in a wide window, and the neighbours in a narrow one.
+    var picture: LineagePicture {
+        let distances = Set(lineage.links.map(\.link.distance) + [0]).sorted()
+        guard distances.contains(where: { abs($0) > 1 }) else { return neighbours }
+        var (rows, arrows): ([[LineagePicture.Node]], [LineagePicture.Arrow]) = ([], [])
+        var places: [Int: [LineageGraph.Node: LineagePicture.Place]] = [:]
+        for (row, distance) in distances.enumerated() {
+            var nodes = distance == 0 ? [centre] : []
+            if distance == 0 { places[0] = [.topic(lineage.topic.name): (row, 0)] }
+            for seen in links(at: distance) where places[distance]?[seen.link.far] == nil {
+                places[distance, default: [:]][seen.link.far] = (row, nodes.count)
+                nodes.append(node(seen))
+            }
+            rows.append(nodes)
+        }
+        for link in lineage.links.map(\.link) {
+            guard let far = places[link.distance]?[link.far],
+                let near = places[link.distance - link.distance.signum()]?[link.near]
+            else { continue }
+            arrows.append(link.distance < 0 ? (far, near) : (near, far))
+        }
+        return neighbours.showing(rows: rows, arrows: arrows)
+    }
+
+    /// Each edge, from the sources to the sinks.
+    var table: TableView? {
+        let rows = lineage.links.sorted { $0.link.distance < $1.link.distance }.map { seen -> [TableView.Cell] in
+            let (edge, group) = (seen.edge, slowestGroup(of: seen))
+            let verb = edge.direction == .write ? "writes" : "reads"
+            return [
+                .init(seen.userName, note: seen.groups, href: applicationHref(seen)), .init(verb),
+                .init(edge.topic, href: href(.lineage(of: edge.topic))),
+                .init(
+                    group?.lagWords ?? "–", href: group.map { href(.group($0.name)) },
+                    isWarning: group?.cause.needsAttention ?? false),
+                .init(seen.volume ?? "–", note: seen.traffic.map { Words.count($0.recordCount, "record") }),
+                .init(TimeText(edge.lastSeen).ago),
+            ]
+        }
+        let columns = ["Application", "Does", "Topic", "Lag"].map { TableView.Column.text($0) }
+        return TableView(
+            columns: columns + [.figure("In \(lineage.days.count) days"), .figure("Last seen")], rows: rows)
+    }
+
+    /// The topic and those after it, along the heaviest edges whose volumes the account may see.
+    var pipeline: [String] {
+        var topics = [lineage.topic.name]
+        while topics.count < SelfService.hopCountMax {
+            let readers = links(at: 2 * topics.count - 1).filter { $0.edge.topic == topics.last }.map(\.edge.principal)
+            let next = links(at: 2 * topics.count).first {
+                $0.traffic != nil && readers.contains($0.edge.principal) && !topics.contains($0.edge.topic)
+            }
+            guard let next else { break }
+            topics.append(next.edge.topic)
+        }
+        return topics
+    }
+
+    /// The heaviest first.
+    private func links(at distance: Int) -> [SeenLink] {
+        lineage.links.filter { $0.link.distance == distance }.sorted {
+            $0.traffic?.byteCount ?? 0 > $1.traffic?.byteCount ?? 0
+        }
+    }
+
+    private var centre: LineagePicture.Node {
+        let written = lineage.producers.reduce(0) { $0 + ($1.traffic?.recordCount ?? 0) }
+        var node = LineagePicture.Node(
+            lineage.topic.name, ["\(Words.count(written, "record")) in \(lineage.days.count) days"])
+        node.kind = .subject
+        return node
+    }
+
+    /// The box at the far end of a link. It has the lag of the group that reads over the link.
+    private func node(_ seen: SeenLink) -> LineagePicture.Node {
+        let group = slowestGroup(of: seen)
+        let use = [seen.volume, "last seen \(TimeText(seen.edge.lastSeen).ago)"].compactMap(\.self).joined(
+            separator: ", ")
+        var node: LineagePicture.Node
+        if case .topic(let name) = seen.link.far {
+            let owner = seen.topicTenant.isEmpty ? "topic" : "topic of \(seen.topicTenant)"
+            node = .init(name, [owner, group.map { "its reader is \($0.lagWords)" } ?? use])
+            (node.kind, node.href) = (.topic, href(.lineage(of: name)))
+        } else {
+            node = .init(seen.userName, [seen.groups, group?.lagWords ?? use].compactMap(\.self))
+            node.href = group.map { href(.group($0.name)) } ?? applicationHref(seen)
+        }
+        node.isLate = group?.cause.needsAttention ?? false
+        return node
+    }
+
+    private func slowestGroup(of seen: SeenLink) -> GroupStatus? {
+        groups[seen.edge.topic]?.filter { seen.edge.direction == .read && seen.edge.groups.contains($0.name) }
+            .max { ($0.lagMilliseconds, $0.lag) < ($1.lagMilliseconds, $1.lag) }
+    }
+
+    private func applicationHref(_ seen: SeenLink) -> PagePath? {
+        seen.showsApplication ? href(.application(seen.edge.principal)) : nil
+    }
+}
+
+extension LineageGraph.Link {
+    /// The end that is nearer to the middle.
+    fileprivate var near: LineageGraph.Node { distance.isMultiple(of: 2) ? .user(edge.principal) : .topic(edge.topic) }
+}
+
+extension SeenLink {
+    var userName: String {
+        edge.isOneApplication ? edge.principal : edge.principal.isEmpty ? "unknown clients" : "clients without a key"
+    }
+
+    fileprivate var volume: String? { traffic.map { Words.size($0.byteCount) } }
+
+    fileprivate var groups: String? {
+        guard !edge.groups.isEmpty else { return nil }
+        let others = edge.groups.count > 3 ? " and \(edge.groups.count - 3) more" : ""
+        return
+            "as \(edge.groups.count == 1 ? "group" : "groups") \(edge.groups.prefix(3).joined(separator: ", "))\(others)"
+    }
+}
