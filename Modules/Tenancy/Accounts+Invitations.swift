@@ -30,6 +30,8 @@ public struct RosterEntry: Hashable, Sendable {
     public var standing: Standing
     /// For a group: the accounts that have their role through it.
     public var accounts: [String] = []
+    /// Whether the account is shut out.
+    public var isDisabled = false
 }
 
 extension Rows {
@@ -42,7 +44,9 @@ extension Rows {
                 return RosterEntry(name: member.account, role: role, standing: .invited)
             }
             let isProved = account.provedAt != nil || member.isVouchedFor == true
-            return RosterEntry(name: member.account, role: role, standing: isProved ? .proved : .unproved)
+            return RosterEntry(
+                name: member.account, role: role, standing: isProved ? .proved : .unproved,
+                isDisabled: account.isDisabled)
         }
         let groups = try all(GroupRole.self, where: "tenant", is: tenant).map { row in
             RosterEntry(
@@ -53,6 +57,12 @@ extension Rows {
             RosterEntry(name: $0.account, role: $0.role, standing: .invited)
         }
         return (named + groups + invited).sorted { $0.name < $1.name }
+    }
+
+    /// Whether `name` is an account or group that administers the tenant, and no other that is not shut out does.
+    func isLastAdministrator(_ name: String, of tenant: String) throws -> Bool {
+        let admins = try roster(of: tenant).filter { $0.role == .admin && $0.standing != .invited }
+        return admins.contains { $0.name == name } && admins.allSatisfy { $0.name == name || $0.isDisabled }
     }
 }
 
@@ -65,7 +75,8 @@ extension Draft {
     public mutating func admit(email: String, to tenant: String, as role: TenantRole) throws {
         if role != .admin { try keepAdministrator(of: tenant, without: email) }
         if let group = GroupRole.group(in: email) { return try setRole(role, ofGroup: group, in: tenant) }
-        let invitation = Invitation(tenant: tenant, account: try Self.normalized(email: email), role: role)
+        let invitation = Invitation(tenant: tenant, account: try Account.validID(of: email), role: role)
+        try endJoinRequest(of: invitation.account, to: tenant)
         guard let account = try find(Account.self, invitation.account) else {
             if let member = try find(Member.self, invitation.id) { delete(member) }
             return put(invitation)
@@ -80,7 +91,7 @@ extension Draft {
     public mutating func dismiss(email: String, from tenant: String) throws {
         try keepAdministrator(of: tenant, without: email)
         if let group = GroupRole.group(in: email) { return try setRole(nil, ofGroup: group, in: tenant) }
-        let email = try Self.normalized(email: email)
+        let email = try Account.validID(of: email)
         try deleteLinks(of: email, for: .invitation(tenant: tenant))
         if let invitation = try find(Invitation.self, Member.id(tenant, email)) { return delete(invitation) }
         guard let member = try find(Member.self, Member.id(tenant, email)) else {
@@ -101,6 +112,9 @@ extension Draft {
         for member in try all(Member.self, where: "tenant", is: tenant) { delete(member) }
         for invitation in try all(Invitation.self, where: "tenant", is: tenant) { delete(invitation) }
         for group in try all(GroupRole.self, where: "tenant", is: tenant) { delete(group) }
+        for request in try all(JoinRequest.self, where: "tenant", is: tenant) {
+            try endJoinRequest(of: request.account, to: tenant)
+        }
     }
 
     /// Gives the role of an invitation to an account whose address is proved.
@@ -118,13 +132,10 @@ extension Draft {
         }
     }
 
-    /// Refuses if `name` is the only account or group that administers the tenant.
+    /// Refuses if the tenant would be left without an administrator.
     func keepAdministrator(of tenant: String, without name: String) throws {
         let name = GroupRole.group(in: name).map { GroupRole.prefix + $0 } ?? Account.id(of: name)
-        let accounts = try all(Member.self, where: "tenant", is: tenant)
-            .filter { try $0.ownRole == .admin && find(Account.self, $0.account) != nil }
-        let groups = try all(GroupRole.self, where: "tenant", is: tenant).filter { $0.role == .admin }
-        guard accounts.map(\.account) + groups.map({ GroupRole.prefix + $0.group }) == [name] else { return }
+        guard try isLastAdministrator(name, of: tenant) else { return }
         throw TenancyRefusal.conflict("'\(name)' is the last administrator of '\(tenant)': name another one before")
     }
 }

@@ -11,6 +11,8 @@ public struct OneTimeLink: Row {
         case password
         /// Proves the address to one tenant. Anybody can found a tenant, so its word counts nowhere else.
         case invitation(tenant: String)
+        /// Proves the address to everybody. It is only ever mailed.
+        case proof
 
         fileprivate var lifeMilliseconds: Int64 { (self == .password ? 24 : 7 * 24) * 3_600_000 }
     }
@@ -22,7 +24,9 @@ public struct OneTimeLink: Row {
     public var purpose: Purpose
     /// Whether it also makes the account an enabled platform administrator. Only the cluster's operator sets it.
     public var appoints: Bool?
-    /// The account that made it, and without whose rights it does not work. Nil for the cluster's operator.
+    /// Whether it was mailed to the address and shown to nobody, so that its use proves the address.
+    public var isMailed: Bool?
+    /// The account that made it, and without whose rights it does not work. Nil if no account made it.
     public var madeBy: String?
     public var expiresAt: Timestamp
 
@@ -53,14 +57,14 @@ extension Rows {
         return Invitation(tenant: tenant, account: link.account, role: role)
     }
 
-    private func link(_ code: String, at now: Timestamp) throws -> OneTimeLink? {
+    func link(_ code: String, at now: Timestamp) throws -> OneTimeLink? {
         guard let link = try find(OneTimeLink.self, fingerprint(of: code.utf8)), link.expiresAt > now else {
             return nil
         }
         guard let email = link.madeBy else { return link }
         guard let maker = try find(Account.self, email), !maker.isDisabled else { return nil }
         switch link.purpose {
-        case .password: return maker.isPlatformAdmin ? link : nil
+        case .password, .proof: return maker.isPlatformAdmin ? link : nil
         case .invitation(let tenant): return try role(of: maker, in: tenant) == .admin ? link : nil
         }
     }
@@ -72,13 +76,13 @@ extension Rows {
 }
 
 extension TenancyRefusal {
-    fileprivate static let deadLink = conflict("this link is used up, too old or incomplete: ask for a new one")
+    static let deadLink = conflict("this link is used up, too old or incomplete: ask for a new one")
 }
 
 extension Draft {
     /// Makes the link with which a person who has forgotten the password sets a new one.
     public mutating func makePasswordLink(code: String, for email: String, by admin: Account) throws -> OneTimeLink {
-        guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
+        try admin.checkIsPlatformAdmin()
         guard try find(Account.self, Account.id(of: email)) != nil else {
             throw TenancyRefusal.notFound("account", name: email)
         }
@@ -86,8 +90,15 @@ extension Draft {
     }
 
     /// Uses a password link up, and ends the account's sessions.
-    public mutating func resetPassword(code: String, hash: String) throws -> Account {
+    public mutating func resetPassword(code: String, hash: String, by rules: SignInRules = SignInRules()) throws
+        -> Account
+    {
         var (link, account) = try passwordLink(code, at: now)
+        if link.isMailed == true, account.provedAt == nil {
+            // The account may have belonged to a stranger who merely knew the address.
+            for token in try apiTokens(of: account) { delete(token) }
+            try prove(&account, by: rules)
+        }
         if link.appoints == true {
             (account.isPlatformAdmin, account.isAdminByGroup, account.isDisabled) = (true, nil, false)
             put(account)
@@ -121,8 +132,12 @@ extension Draft {
         }
     }
 
-    private mutating func replaceLinks(by link: OneTimeLink) throws -> OneTimeLink {
-        try deleteLinks(of: link.account, for: link.purpose)
+    /// Anybody can cause a mailed link, so that ends no link that somebody has made.
+    mutating func replaceLinks(by link: OneTimeLink) throws -> OneTimeLink {
+        for older in try all(OneTimeLink.self, where: "account", is: link.account)
+        where older.purpose == link.purpose && (link.isMailed != true || older.isMailed == true) {
+            delete(older)
+        }
         put(link)
         return link
     }

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import OrderedCollections
-
 extension Rows {
     /// An account's API tokens, without its browser sessions.
     public func apiTokens(of account: Account) throws -> [AccessToken] {
@@ -61,17 +59,7 @@ extension Draft {
     public mutating func signIn(_ person: ProviderPerson, by rules: SignInRules) throws -> Account {
         var account = try first(Account.self, matching: ["identity": person.identity]) ?? bind(person, by: rules)
         account.passwordHash = nil
-        // Only this draft knows the invitations of an account that it has just made.
-        let held = changes.values.compactMap { $0 as? Invitation }
-        if person.isProved, account.has(Account.id(of: person.email)) {
-            account.provedAt = account.provedAt ?? now
-            if rules.admins.map(Account.id).contains(where: account.has) {
-                (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
-            }
-            for invitation in try held + all(Invitation.self, where: "account", is: account.email) {
-                try accept(invitation, for: account)
-            }
-        }
+        if person.isProved, account.has(Account.id(of: person.email)) { try prove(&account, by: rules) }
         return try setGroups(person.groups, of: account, by: rules)
     }
 
@@ -79,7 +67,7 @@ extension Draft {
     private mutating func bind(_ person: ProviderPerson, by rules: SignInRules) throws -> Account {
         let name = String(person.name.unicodeScalars.filter { $0.value >= 32 && $0.value != 127 }.prefix(100))
         var account =
-            try find(Account.self, Self.normalized(email: person.email))
+            try find(Account.self, Account.validID(of: person.email))
             ?? register(
                 name: name.allSatisfy(\.isWhitespace) ? String(person.email.prefix(100)) : name, email: person.email,
                 passwordHash: nil, admins: rules.admins + rules.adminGroups)

@@ -40,6 +40,19 @@ public struct Account: Row {
         return trimmed.map { $0.isASCII ? $0.lowercased() : String($0) }.joined()
     }
 
+    /// The id of the account with this address. Throws if the address is not valid.
+    public static func validID(of email: String) throws -> String {
+        let email = id(of: email)
+        let parts = email.split(separator: "@", omittingEmptySubsequences: false)
+        let isAddress =
+            parts.count == 2 && parts.allSatisfy { !$0.isEmpty } && email.utf8.count <= 254
+            && email.unicodeScalars.allSatisfy { $0.value > 32 && $0.value != 127 && $0 != "/" }
+        guard isAddress else {
+            throw TenancyRefusal.invalid(field: "email", "is not an email address", validValue: "ann@example.com")
+        }
+        return email
+    }
+
     /// Whether this is the account's address. It compares bytes, because Unicode takes different addresses for equal.
     public func has(_ email: String) -> Bool { email.utf8.elementsEqual(self.email.utf8) }
 
@@ -89,7 +102,7 @@ extension Draft {
     public mutating func register(
         name: String, email: String, passwordHash: String?, admins: [String]
     ) throws -> Account {
-        let email = try Self.normalized(email: email)
+        let email = try Account.validID(of: email)
         guard try find(Account.self, email) == nil else { throw TenancyRefusal.alreadyExists("account", name: email) }
         let name = try text(name, "name", countMax: 100, example: "Ann Lee")
         let isFirst = try admins.isEmpty && find(Milestone.self, Milestone.firstAccount) == nil
@@ -118,6 +131,10 @@ extension Draft {
         for invitation in try all(Invitation.self, where: "account", is: account.email) { delete(invitation) }
         for link in try all(OneTimeLink.self, where: "account", is: account.email) { delete(link) }
         for token in try all(AccessToken.self, where: "account", is: account.email) { delete(token) }
+        for request in try all(JoinRequest.self, where: "account", is: account.email) {
+            try endJoinRequest(of: account.email, to: request.tenant)
+        }
+        if let mailbox = try find(Mailbox.self, account.email) { delete(mailbox) }
         delete(account)
         put(FormerAddress(account.email))
     }
@@ -149,19 +166,6 @@ extension Draft {
         guard let token = try find(AccessToken.self, id), account.has(token.account) || account.isPlatformAdmin
         else { throw TenancyRefusal.notFound("token", name: id) }
         delete(token)
-    }
-
-    /// The id of the account with this address. Throws if the address is not valid.
-    static func normalized(email: String) throws -> String {
-        let email = Account.id(of: email)
-        let parts = email.split(separator: "@", omittingEmptySubsequences: false)
-        let isAddress =
-            parts.count == 2 && parts.allSatisfy { !$0.isEmpty } && email.utf8.count <= 254
-            && email.unicodeScalars.allSatisfy { $0.value > 32 && $0.value != 127 && $0 != "/" }
-        guard isAddress else {
-            throw TenancyRefusal.invalid(field: "email", "is not an email address", validValue: "ann@example.com")
-        }
-        return email
     }
 
     /// Trims and validates free text, which must be a single line of at most `countMax` characters.

@@ -64,7 +64,7 @@ extension Rows {
 
     /// The tenant, if the account has at least the `needed` role in it.
     ///
-    /// - Throws: `.notFound` if the account is not a member, so that it cannot discover other tenants.
+    /// - Throws: `.notFound` if the account is not a member. Other accounts see only the `TenantProfile`.
     @discardableResult
     public func tenant(_ name: String, for account: Account, as needed: TenantRole) throws -> Tenant {
         guard let tenant = try find(Tenant.self, name), let role = try role(of: account, in: name) else {
@@ -133,6 +133,6 @@ extension Draft {
         throw TenancyRefusal.invalid(
             field: field,
             "has to have 2 to 60 small letters, digits and hyphens\(allowsDots ? " and dots" : ""), and to begin with a letter",
-            validValue: example)
+            validValue: NameSuggestion.from(name, keeping: allowsDots ? "-." : "-") ?? example)
     }
 }

@@ -29,6 +29,7 @@ struct MyelinCommand: ParsableCommand {
             AccessCommand.self, UserCommand.self, RoleCommand.self, QuotaCommand.self,
             PolicyCommand.self, AuditCommand.self, PortalGroup.self, TenantCommand.self, ApplicationCommand.self,
             RequestCommand.self, UsageCommand.self, StatementCommand.self, PriceCommand.self, BudgetCommand.self,
+            CostCentreCommand.self,
             LineageCommand.self, CompletenessCommand.self, ObjectiveCommand.self, IdleCommand.self, RisksCommand.self,
             RankingCommand.self, RetireCommand.self,
             PlanCommand.self, ApplyCommand.self, ExportCommand.self, CertsCommand.self,

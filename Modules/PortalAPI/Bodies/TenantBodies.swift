@@ -88,8 +88,14 @@ package struct MemberView: APIBody {
     package var standing: RosterEntry.Standing?
     /// For a group: the accounts that have their role through it.
     package var accounts: [String]?
+    /// Present only for an account that is shut out.
+    package var isDisabled: Bool?
 
-    package init(email: String, role: TenantRole, standing: RosterEntry.Standing? = nil, accounts: [String]? = nil) {
+    package init(
+        email: String, role: TenantRole, standing: RosterEntry.Standing? = nil, accounts: [String]? = nil,
+        isDisabled: Bool? = nil
+    ) {
+        self.isDisabled = isDisabled
         self.email = email
         self.role = role
         self.standing = standing
@@ -97,7 +103,7 @@ package struct MemberView: APIBody {
     }
 
     package static let example = MemberView(
-        email: "group:payments", role: .admin, standing: .group, accounts: ["ann@example.com"])
+        email: "group:payments", role: .admin, standing: .group, accounts: ["ann@example.com"], isDisabled: true)
     package static let schemaName = "Member"
 }
 

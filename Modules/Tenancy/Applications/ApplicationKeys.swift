@@ -9,6 +9,8 @@ public struct IssuedKey: Codable, Hashable, Sendable {
     /// What the cluster knows the key by.
     public let label: String
     public let issuedAt: Timestamp
+    /// The account that was shown its password; nil in rows that were written before this was noted.
+    public let issuedBy: String?
 }
 
 /// A key that is about to be issued.
@@ -45,10 +47,13 @@ extension ClientApplication {
     /// A row that has only `keyedAt` has one key.
     fileprivate var ring: KeyRing {
         get {
-            let only = keyedAt.map { [IssuedKey(number: 1, label: "", issuedAt: $0)] } ?? []
+            let only = keyedAt.map { [IssuedKey(number: 1, label: "", issuedAt: $0, issuedBy: nil)] } ?? []
             return keyRing ?? KeyRing(keys: only, issuedCount: only.count)
         }
-        set { (keyRing, keyedAt) = (newValue, newValue.keys.last?.issuedAt) }
+        set {
+            (keyRing, keyedAt) = (newValue, newValue.keys.last?.issuedAt)
+            (keyedBy, olderKeyBy) = (newValue.keys.last?.issuedBy, newValue.keys.dropLast().last?.issuedBy)
+        }
     }
 
     public func key(numbered number: String) throws(TenancyRefusal) -> IssuedKey {
@@ -74,7 +79,9 @@ extension Draft {
     /// Records a change of an application's keys.
     ///
     /// - Throws: `.notFound` if the application was deleted meanwhile.
-    public mutating func note(_ change: KeyChange, of done: ClientApplication) throws -> ClientApplication {
+    public mutating func note(_ change: KeyChange, of done: ClientApplication, by account: Account? = nil) throws
+        -> ClientApplication
+    {
         guard var application = try find(ClientApplication.self, done.id), application.createdAt == done.createdAt,
             application.state != .removing
         else { throw TenancyRefusal.notFound("application", name: done.user) }
@@ -83,7 +90,7 @@ extension Draft {
         case .issued(let key):
             // Two callers at the same time issue the same number, and the cluster keeps the later password.
             ring.keys.removeAll { key.replacesOthers || $0.number == key.number }
-            ring.keys.append(IssuedKey(number: key.number, label: key.label, issuedAt: now))
+            ring.keys.append(IssuedKey(number: key.number, label: key.label, issuedAt: now, issuedBy: account?.email))
             ring.issuedCount = max(ring.issuedCount, key.number)
         case .ended(let key): ring.keys.removeAll { $0.number == key.number }
         case .allEnded: ring.keys = []

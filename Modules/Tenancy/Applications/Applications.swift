@@ -19,6 +19,8 @@ public struct ClientApplication: ProvisionedRow {
     public internal(set) var keyedAt: Timestamp?
     /// nil until the first key, and in rows that were written before an application could have two.
     var keyRing: KeyRing?
+    /// The issuers of the newest key and of the one before it, apart from `keyRing` so that an index finds them.
+    var keyedBy, olderKeyBy: String?
     /// nil for a plain client, and in rows that were written before applications could say what they are.
     var declaredProgram: Program?
 

@@ -17,13 +17,16 @@ struct ApplicationList: ParsableCommand, PortalCommand {
     @Argument(help: "Name of the tenant.", completion: .tenants)
     var tenant: String?
 
+    @Flag(help: "For a platform administrator: those of all tenants.")
+    var all = false
+
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        var applications: [ApplicationView] = []
-        let mine = tenant == nil ? try await portal.list("tenants", of: TenantView.self).map(\.name) : []
+        var applications: [ApplicationView] = all && tenant == nil ? try await portal.list("applications") : []
+        let mine = tenant == nil && !all ? try await portal.list("tenants", of: TenantView.self).map(\.name) : []
         for tenant in tenant.map({ [$0] }) ?? mine {
             applications += try await portal.list("tenants", tenant, "applications")
         }

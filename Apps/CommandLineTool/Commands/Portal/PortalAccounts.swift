@@ -28,6 +28,15 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
     @Option(help: ArgumentHelp("Lets such an account in again.", valueName: "email"))
     var letIn: [String] = []
 
+    @Option(help: ArgumentHelp("Lets an account see the costs of all tenants, but not their data.", valueName: "email"))
+    var showCosts: [String] = []
+
+    @Option(help: ArgumentHelp("Ends that role.", valueName: "email"))
+    var hideCosts: [String] = []
+
+    @Option(help: ArgumentHelp("Lists only accounts whose names or addresses have these words.", valueName: "words"))
+    var search: String?
+
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -36,11 +45,13 @@ struct PortalAccounts: ParsableCommand, PortalCommand {
         let edits = [
             (appoint, AccountEdit(isPlatformAdmin: true)), (dismiss, AccountEdit(isPlatformAdmin: false)),
             (shutOut, AccountEdit(isDisabled: true)), (letIn, AccountEdit(isDisabled: false)),
+            (showCosts, AccountEdit(isCostViewer: true)), (hideCosts, AccountEdit(isCostViewer: false)),
         ]
         for (emails, edit) in edits {
             for email in emails { try await portal.perform(PortalCall(.patch, "accounts", email, body: edit)) }
         }
-        try context.show(AccountListReport(accounts: try await portal.list("accounts")), as: outputOptions.output)
+        let accounts: [AccountView] = try await portal.list("accounts", query: ["search": search])
+        try context.show(AccountListReport(accounts: accounts), as: outputOptions.output)
     }
 }
 
@@ -52,6 +63,7 @@ private struct AccountListReport: Report {
             [
                 "email": .string($0.email), "name": .string($0.name), "isPlatformAdmin": .boolean($0.isPlatformAdmin),
                 "isDisabled": .boolean($0.isDisabled), "isProved": .boolean($0.isProved == true),
+                "isCostViewer": .boolean($0.isCostViewer == true),
             ]
         }
         return ["accounts": .array(items)]
@@ -60,7 +72,8 @@ private struct AccountListReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("ACCOUNT"), .text("NAME"), .text("ADDRESS"), .text("STANDING")])
         for account in accounts {
-            let standing = account.isDisabled ? "shut out" : account.isPlatformAdmin ? "administrator" : ""
+            let role = account.isPlatformAdmin ? "administrator" : account.isCostViewer == true ? "cost viewer" : ""
+            let standing = account.isDisabled ? "shut out" : role
             let address = account.isProved == true ? "proved" : "not proved"
             table.add([Cell(account.email), Cell(account.name), Cell(address), Cell(standing)])
         }
@@ -93,5 +106,36 @@ struct PortalDeleteAccount: ParsableCommand, PortalCommand {
             consequences: ["The tokens, roles and invitations of \(email) end for good."],
             call: PortalCall(.delete, "accounts", email), fields: ["email": .string(email)]
         ).perform(confirmation, at: portal, as: outputOptions.output, in: context)
+    }
+}
+
+struct PortalChangePassword: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "change-password", abstract: "Changes your password, and ends your sessions in browsers.",
+        discussion: """
+            EXAMPLES:
+              myelin portal change-password
+            """)
+
+    @Option(
+        help: ArgumentHelp("File whose first line is the old password. Without it it is asked for.", valueName: "file"),
+        completion: .file())
+    var oldPasswordFile: String?
+
+    @Option(
+        help: ArgumentHelp("File whose first line is the new password. Without it it is asked for.", valueName: "file"),
+        completion: .file())
+    var passwordFile: String?
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let change = PasswordChange(
+            oldPassword: try context.password("Old password", from: oldPasswordFile),
+            newPassword: try context.password("New password", from: passwordFile))
+        try await portal.perform(PortalCall(.put, "me", "password", body: change))
+        try context.show(Sentence("changed the password", ["changed": .boolean(true)]), as: outputOptions.output)
     }
 }

@@ -22,11 +22,19 @@ struct PortalInvite: ParsableCommand, PortalCommand {
     @Argument(help: "Email address of the member.")
     var email: String
 
+    @Flag(help: "Has the portal mail the link, and prints none.")
+    var mail = false
+
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        if mail {
+            try await portal.perform(PortalCall(.post, "tenants", tenant, "members", email, "invitation", "mail"))
+            return try context.show(
+                Sentence("mailed the invitation to \(email)", ["mailed": true]), as: outputOptions.output)
+        }
         let link: NewLink = try await portal.call(PortalCall(.post, "tenants", tenant, "members", email, "invitation"))
         try context.show(link.sentence, as: outputOptions.output)
     }
@@ -106,6 +114,57 @@ struct PortalResetPassword: ParsableCommand, PortalCommand {
             code: link.code, newPassword: try context.password("New password", from: passwordFile))
         try await portal.perform(PortalCall(.post, "password-resets", body: reset))
         try context.show(Sentence("changed the password", ["changed": .boolean(true)]), as: outputOptions.output)
+    }
+}
+
+struct PortalForgotPassword: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "forgot-password", abstract: "Has the portal mail you a link that sets a new password.",
+        discussion: """
+            EXAMPLES:
+              myelin portal forgot-password ann@example.com
+            """)
+
+    @Argument(help: "Email address of the account.")
+    var email: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await portal.perform(PortalCall(.post, "forgotten-passwords", body: ForgottenPassword(email: email)))
+        try context.show(
+            Sentence("if \(email) has an account with a password, the link is on its way", ["email": .string(email)]),
+            as: outputOptions.output)
+    }
+}
+
+struct PortalProve: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "prove", abstract: "Proves that your address is yours, with a link that the portal mails you.",
+        discussion: """
+            EXAMPLES:
+              myelin portal prove
+              myelin portal prove 'https://portal.example.com/address?code=x7KqfJ2b'
+            """)
+
+    @Argument(help: "The link, or its code. Without it the portal mails one.")
+    var link: LinkArgument?
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        guard let link else {
+            try await portal.perform(PortalCall(.post, "me", "proof", "mail"))
+            return try context.show(
+                Sentence("mailed you a link; go on with: myelin portal prove LINK", ["isProved": false]),
+                as: outputOptions.output)
+        }
+        try await portal.perform(PortalCall(.post, "me", "proof", body: InvitationCode(code: link.code)))
+        try context.show(Sentence("proved your address", ["isProved": true]), as: outputOptions.output)
     }
 }
 

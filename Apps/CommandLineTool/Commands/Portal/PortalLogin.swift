@@ -17,8 +17,10 @@ struct PortalGroup: ParsableCommand {
               myelin portal login http://127.0.0.1:8080
             """,
         subcommands: [
-            PortalLogin.self, PortalRegister.self, PortalToken.self, PortalAccounts.self, PortalDeleteAccount.self,
-            PortalInvite.self, PortalAccept.self, PortalPasswordLink.self, PortalResetPassword.self, PortalRecover.self,
+            PortalLogin.self, PortalRegister.self, PortalToken.self, PortalTokens.self, PortalAccounts.self,
+            PortalAccount.self, PortalDeleteAccount.self,
+            PortalInvite.self, PortalAccept.self, PortalProve.self, PortalChangePassword.self,
+            PortalForgotPassword.self, PortalPasswordLink.self, PortalResetPassword.self, PortalRecover.self,
         ])
 }
 
@@ -108,7 +110,7 @@ struct PortalToken: ParsableCommand, ToolCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Gets a token for a pipeline, and prints it.",
         discussion: """
-            The pipeline keeps it as a secret, and sets MYELIN_TOKEN. The portal's pages show and revoke tokens.
+            The pipeline keeps it as a secret, and sets MYELIN_TOKEN. myelin portal tokens lists and revokes tokens.
 
             EXAMPLES:
               myelin portal token --label ci --expires 2099-12-31
@@ -120,22 +122,25 @@ struct PortalToken: ParsableCommand, ToolCommand {
     @Option(help: ArgumentHelp("The last day on which it holds. Without it: until it is revoked.", valueName: "date"))
     var expires: String?
 
+    @Flag(help: "The token is refused for every call that changes something.")
+    var readOnly = false
+
     @OptionGroup var options: PortalLoginOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(in context: CommandEnvironment) async throws {
         let portal = try options.portal(in: context)
         let (email, password) = try options.credentials(in: context)
-        let token = try await portal.newToken(email, password, label: label, expires: expires)
+        let token = try await portal.newToken(email, password, label: label, expires: expires, isReadOnly: readOnly)
         try context.show(Sentence(token, ["token": .string(token)]), as: outputOptions.output)
     }
 }
 
 extension PortalSession {
     fileprivate func newToken(
-        _ email: String, _ password: String, label: String, expires: String? = nil
+        _ email: String, _ password: String, label: String, expires: String? = nil, isReadOnly: Bool = false
     ) async throws -> String {
-        let login = PortalAPI.Login(email: email, password: password, label: label)
+        let login = PortalAPI.Login(email: email, password: password, label: label, isReadOnly: isReadOnly ? true : nil)
         let answer: NewToken = try await call(
             PortalCall(.post, "tokens", body: login).adding(unchecked: ["expires": .optional(expires)]))
         return answer.token

@@ -113,7 +113,10 @@ private struct MemberListReport: Report {
     func lines(on terminal: Terminal) -> [String] {
         var table = Table([.text("MEMBER"), .text("ROLE"), .text("STANDING")])
         for member in members {
-            table.add([Cell(member.email), Cell(member.role.rawValue), Cell(member.standing?.rawValue ?? "")])
+            table.add([
+                Cell(member.email), Cell(member.role.rawValue),
+                Cell(member.isDisabled == true ? "shut out" : member.standing?.rawValue ?? ""),
+            ])
         }
         return table.lines(on: terminal)
     }

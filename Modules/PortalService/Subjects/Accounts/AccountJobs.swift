@@ -11,6 +11,10 @@ extension Job {
         try await RequestKey.expire(in: worker.store)
     }
 
+    package static let tokenUses = Job.repeating("token uses", seconds: 1) {
+        try await $0.service.tokenUses.save(in: $0.store)
+    }
+
     /// Ends the roles that groups gave to accounts without a recent sign-in. A provider names groups only at a
     /// sign-in, so a former employee would otherwise keep them through a token.
     package static let groupExpiry = Job.repeating("groups", seconds: 10) { worker in

@@ -79,20 +79,17 @@ extension SelfService {
         return true
     }
 
-    /// All accounts, sorted by email. Only platform administrators may ask.
-    package func accounts(from start: Int, atMost count: Int, for account: Account) async throws -> Page<Account> {
-        guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
-        let found = try await store.read { try $0.page(Account.self, from: start, atMost: count + 1) }
-        return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
+    /// The accounts whose names or addresses have these words, or all by email. Only platform administrators may ask.
+    package func accounts(
+        matching words: String? = nil, from start: Int, atMost count: Int, for account: Account
+    ) async throws -> Page<Account> {
+        try account.checkIsPlatformAdmin()
+        return try await store.read { try $0.listing(Account.self, matching: words, from: start, atMost: count) }
     }
 
-    /// One account. Only platform administrators may ask.
-    package func account(_ email: String, for admin: Account) async throws -> Account {
-        guard admin.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
-        guard let account = try await store.read({ try $0.find(Account.self, Account.id(of: email)) }) else {
-            throw TenancyRefusal.notFound("account", name: email)
-        }
-        return account
+    /// For the account's holder and for platform administrators.
+    package func holdings(of email: String, for account: Account) async throws -> Holdings {
+        try await store.read { try $0.holdings(of: email, for: account) }
     }
 
     package func deleteAccount(_ email: String, by account: Account) async throws {
@@ -139,7 +136,10 @@ extension SelfService {
             else { return nil }
             return (token, account)
         }
-        if let holder { RequestTrail.note(holder.account) }
+        if let holder {
+            RequestTrail.note(holder.account)
+            tokenUses.note(holder.token, at: .now)
+        }
         return holder
     }
 

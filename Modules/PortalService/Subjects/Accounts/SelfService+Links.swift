@@ -8,6 +8,10 @@ package struct FreshLink: Sendable {
     package let code: String
     package let email: String
     package let expiresAt: Timestamp
+
+    init(_ link: OneTimeLink, code: String) { (self.code, email, expiresAt) = (code, link.account, link.expiresAt) }
+
+    static func newCode() -> String { Secret.random(count: 40) }
 }
 
 extension SelfService {
@@ -19,12 +23,12 @@ extension SelfService {
         try await makeLink { try $0.makeInvitationLink(code: $1, for: email, to: tenant, by: admin) }
     }
 
-    private func makeLink(
+    func makeLink(
         _ decide: @escaping @Sendable (inout Draft<StoredRows>, _ code: String) throws -> OneTimeLink
     ) async throws -> FreshLink {
-        let code = Secret.random(count: 40)
+        let code = FreshLink.newCode()
         let link = try await store.change { try decide(&$0, code) }
-        return FreshLink(code: code, email: link.account, expiresAt: link.expiresAt)
+        return FreshLink(link, code: code)
     }
 
     /// The account whose password a link sets.
@@ -36,7 +40,7 @@ extension SelfService {
         // The link is checked first, so that strangers cannot keep the portal busy with hashes.
         RequestTrail.note(try await account(ofPasswordLink: code))
         let hash = try await hash(password, "newPassword")
-        return try await store.change { try $0.resetPassword(code: code, hash: hash) }
+        return try await store.change { [signInRules] in try $0.resetPassword(code: code, hash: hash, by: signInRules) }
     }
 
     package func invitation(code: String, for account: Account) async throws -> Invitation {

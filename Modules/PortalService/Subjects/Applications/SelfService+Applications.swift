@@ -11,6 +11,23 @@ extension SelfService {
         }
     }
 
+    /// The applications of the account's tenants whose names contain `words`. A platform administrator gets those of
+    /// all tenants, from the search index.
+    package func applications(
+        matching words: String?, from start: Int, atMost count: Int, for account: Account
+    ) async throws -> Page<ClientApplication> {
+        try await store.read { rows in
+            if account.isPlatformAdmin {
+                return try rows.listing(ClientApplication.self, matching: words, from: start, atMost: count)
+            }
+            let parts = (words ?? "").lowercased().split(whereSeparator: \.isWhitespace)
+            let rest = try rows.all(Member.self, where: "account", is: account.email)
+                .flatMap { try rows.all(ClientApplication.self, where: "tenant", is: $0.tenant) }
+                .filter { application in parts.allSatisfy { application.user.contains($0) } }.dropFirst(start)
+            return Page(items: Array(rest.prefix(count)), next: rest.count > count ? start + count : nil)
+        }
+    }
+
     /// Creates an application with a key. The portal returns the password once and does not store it.
     package func createApplication(
         _ name: String, of tenant: String, in environment: String? = nil, as program: Program = .client,
@@ -23,7 +40,7 @@ extension SelfService {
         let application = try await store.change {
             try $0.createApplication(name, of: tenant, in: environment.name, as: program, by: account)
         }
-        return try await issue(application.replacementKey, to: try await provisioner.settled(application))
+        return try await issue(application.replacementKey, to: try await provisioner.settled(application), by: account)
     }
 
     /// Changes what an application is. It gains the names of the new program, and loses those of the old one.

@@ -10,7 +10,7 @@ extension SelfService {
         of user: String, in environment: String? = nil, by account: Account
     ) async throws -> ReadySettings {
         let application = try await keyHolder(user, in: environment, for: account)
-        return try await issue(application.replacementKey, to: application)
+        return try await issue(application.replacementKey, to: application, by: account)
     }
 
     /// Gives an application a new key beside the one that it has.
@@ -18,7 +18,7 @@ extension SelfService {
         to user: String, in environment: String? = nil, by account: Account
     ) async throws -> ReadySettings {
         let application = try await keyHolder(user, in: environment, for: account)
-        return try await issue(try application.additionalKey(), to: application)
+        return try await issue(try application.additionalKey(), to: application, by: account)
     }
 
     /// Ends one key of an application, and the connections that logged in with it.
@@ -43,13 +43,13 @@ extension SelfService {
         _ = try await store.change { try $0.note(.allEnded, of: application) }
     }
 
-    func issue(_ key: NewKey, to application: ClientApplication) async throws -> ReadySettings {
+    func issue(_ key: NewKey, to application: ClientApplication, by account: Account) async throws -> ReadySettings {
         let environment = try self.environment(application.environment)
         var settings = try await environment.readySettings(of: application)
         let password = Secret.random(count: 32)
         try await environment.give(key, password: password, to: application)
         do {
-            settings.application = try await store.change { try $0.note(.issued(key), of: application) }
+            settings.application = try await store.change { try $0.note(.issued(key), of: application, by: account) }
         } catch let refusal as TenancyRefusal {
             // The application was deleted meanwhile, and the deletion may have run before the password was set.
             try await environment.removeKeys(of: application)

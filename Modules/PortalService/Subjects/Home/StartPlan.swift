@@ -2,16 +2,19 @@
 
 package import Tenancy
 
-/// A team, a topic and an application that a new user asks for in one step.
+/// A team, an application and perhaps a topic that a new user asks for in one step.
 package struct StartPlan: Sendable {
     package let team, application: String
-    package let topic: TopicPlan
+    /// Counts only for a new team.
+    package let costCentre: String
+    /// Nil for a user who only wants to read.
+    package let topic: TopicPlan?
 
-    package init(team: String, application: String, topic: TopicPlan) {
-        (self.team, self.application, self.topic) = (team, application, topic)
+    package init(team: String, costCentre: String = "", application: String, topic: TopicPlan?) {
+        (self.team, self.costCentre, self.application, self.topic) = (team, costCentre, application, topic)
     }
 
-    package var topicName: String { topic.name.hasPrefix("\(team).") ? topic.name : "\(team).\(topic.name)" }
+    package var topicName: String? { topic.map { $0.name.hasPrefix("\(team).") ? $0.name : "\(team).\($0.name)" } }
 
     package struct Outlook: Sendable {
         /// By the field that they are about.
@@ -26,17 +29,25 @@ package struct StartPlan: Sendable {
         var draft = Draft(rows, at: .now)
         var outlook = Outlook()
         outlook.makesTeam = try rows.find(Tenant.self, team) == nil || rows.role(of: account, in: team) == nil
+        var owner = team
         if outlook.makesTeam {
-            outlook.refusals["team"] = try refusal { _ = try draft.createTenant(team, by: account) }
+            outlook.refusals["team"] = try refusal {
+                _ = try draft.createTenant(team, costCentre: costCentre, by: account)
+            }
         }
-        guard outlook.refusals.isEmpty else { return outlook }
-        if try rows.find(OwnedTopic.self, OwnedTopic.id(environment, topicName))?.tenant != team {
+        if !outlook.refusals.isEmpty {
+            // The other names are judged in a made-up team, so that the user learns of all mistakes at once.
+            owner = try draft.createTenant("x" + Secret.random(count: 20).lowercased(), by: account).name
+        }
+        if let topic, let topicName,
+            try rows.find(OwnedTopic.self, OwnedTopic.id(environment, topicName))?.tenant != owner
+        {
             outlook.refusals["topic"] = try refusal {
-                outlook.topic = try draft.createTopic(topic, of: team, in: environment, by: account)
+                outlook.topic = try draft.createTopic(topic, of: owner, in: environment, by: account)
             }
         }
         outlook.refusals["application"] = try refusal {
-            _ = try draft.createApplication(application, of: team, in: environment, by: account)
+            _ = try draft.createApplication(application, of: owner, in: environment, by: account)
         }
         return outlook
     }

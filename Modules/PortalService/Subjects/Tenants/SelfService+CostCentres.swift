@@ -16,6 +16,11 @@ extension SelfService {
         try await store.read { try $0.page(CostCentre.self, atMost: .max) }
     }
 
+    /// Nil if the code is not on the list.
+    package func costCentre(_ code: String) async throws -> CostCentre? {
+        try await store.read { try $0.find(CostCentre.self, CostCentre.id(of: code)) }
+    }
+
     /// Sorted by code. Tenants without a cost centre come first, under an empty code.
     package func costCentreUses(for account: Account) async throws -> [CostCentreUse] {
         try account.checkIsPlatformAdmin()

@@ -1,40 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
-struct AccountPage: PageContent {
-    static let template = Template("account", PackageResources.account_mustache)
-
-    struct Token: Sendable {
-        let tokenLabel: String
-        let tokenHref: PagePath
-        let at: TimeText
-        let until: String?
-    }
-
-    let csrf, person, email: String
-    /// The token that was just made.
-    let fresh: String?
-    let tokens: [Token]
-    let newToken: FormField
-    /// nil for an account that signs in through the identity provider.
-    let password: ActionView?
-    let deletion: ActionView
-    /// nil unless the account is a platform administrator.
-    let accountsHref: PagePath?
-    var problem: String?
-    let signOutHref = PagePath.signOut
-    let newTokenHref = PagePath.newToken
-}
-
+// The page on which people look after their own account.
 extension PortalPages {
+    private static let tokenLives = [
+        ("7", "In 7 days"), ("30", "In 30 days"), ("90", "In 90 days"), ("365", "In a year"), ("", "Never"),
+    ]
+
     var accountPages: [PageRoute] {
         [
             .get(.account) { try await showAccount($0) },
             .post(.newToken) { visit in
+                let days = try visit.values.number("days", unit: "", in: 1...3_650, else: "has to be one of the list")
                 let token = try await service.makeToken(
-                    for: visit.account, label: visit.values["label"], use: .api, expiresAt: nil)
+                    for: visit.account, label: visit.values["label"], use: .api,
+                    expiresAt: days.map { Timestamp.now.advanced(byMilliseconds: $0 * 86_400_000) },
+                    isReadOnly: visit.values["may"] == "read")
                 return try await showAccount(visit, freshToken: token)
             },
             .post(.revokeToken(":token")) { visit in
@@ -42,39 +26,68 @@ extension PortalPages {
                 return .seeOther(.account, .removed)
             },
             .post(.deleteOwnAccount) { visit in
+                try visit.requireConfirmation(of: visit.account.email)
                 try await service.deleteAccount(visit.account.email, by: visit.account)
                 return .seeOther(.signIn)
             },
             .post(.changePassword) { visit in
-                do {
-                    let isChanged = try await service.changePassword(
-                        of: visit.account, from: visit.values["password"], to: visit.values["newPassword"],
-                        keeping: visit.session.token, host: visit.host)
-                    guard isChanged else { return try await showAccount(visit, problem: "The old password is wrong.") }
-                    return .seeOther(.account, .saved)
-                } catch TenancyRefusal.invalid(_, let message, _) {
-                    return try await showAccount(visit, problem: "The new password \(message).")
+                let isChanged = try await service.changePassword(
+                    of: visit.account, from: visit.values["password"], to: visit.values["newPassword"],
+                    keeping: visit.session.token, host: visit.host)
+                guard isChanged else {
+                    throw TenancyRefusal.invalid(field: "password", "the old password is wrong", validValue: "")
                 }
+                return .seeOther(.account, .saved)
             },
         ]
     }
 
-    private func showAccount(
-        _ visit: Visit, freshToken: String? = nil, problem: String? = nil
-    ) async throws -> PageAnswer {
-        let tokens = try await service.tokens(of: visit.account)
-        let view = AccountPage(
-            csrf: visit.session.csrfToken, person: visit.account.name, email: visit.account.email, fresh: freshToken,
-            tokens: tokens.map {
-                AccountPage.Token(
-                    tokenLabel: $0.label.isEmpty ? "without a name" : $0.label,
-                    tokenHref: .revokeToken($0.id), at: TimeText($0.createdAt),
-                    until: $0.expiresAt.map(Words.date))
-            }, newToken: .text("label", "What is it for?", FormValues(""), help: "For example ci.", isOptional: false),
-            password: visit.account.passwordHash == nil ? nil : passwordAction(visit.session),
-            deletion: .deletingAccount(csrf: visit.session.csrfToken, href: .deleteOwnAccount),
-            accountsHref: visit.account.isPlatformAdmin ? .accounts : nil, problem: problem)
-        return .page(PageView(visit.account.name, at: .account, view))
+    private func showAccount(_ visit: Visit, freshToken: String? = nil) async throws -> PageAnswer {
+        let holdings = try await service.holdings(of: visit.account.email, for: visit.account)
+        let (account, csrf) = (holdings.account, visit.session.csrfToken)
+        let teams = Panel(
+            "Your teams", holdings.teamsTable, empty: "You are in no team yet.",
+            link: PageLink("Find or make a team", .teams))
+        let tokens = Panel(
+            "Tokens for scripts, pipelines and agents",
+            text: "A script sends a token in place of your password, as Authorization: Bearer TOKEN. It acts as you.",
+            [
+                freshToken.map { SecretView(lead: "Your new token", secret: $0) },
+                holdings.tokensTable(csrf: csrf, revokingAt: PagePath.revokeToken), newTokenForm(csrf: csrf),
+            ])
+        let actions = Panel(
+            "Signing in",
+            [
+                account.passwordHash == nil ? nil : passwordAction(visit.session),
+                holdings.deletion(csrf: csrf, href: .deleteOwnAccount),
+            ])
+        let head = PageHead(
+            heading: account.name, tags: account.tags, buttons: [PageLink("Notices and mail", PagePath("notices"))],
+            intro: account.email,
+            below: PostButton(csrf: csrf, label: "Sign out", href: .signOut, style: "plain sign-out").html)
+        var page = PageView(head, at: .account, [proofOffer(visit), teams, tokens, actions])
+        page.ancestors = []
+        return .page(page)
+    }
+
+    private func proofOffer(_ visit: Visit) -> (any PageContent)? {
+        guard visit.account.provedAt == nil, service.messenger.sendsMail else { return nil }
+        guard visit.values.filled("mailed") == nil else {
+            return Callout("A link is on its way to \(visit.account.email). Open it to confirm the address.", .good)
+        }
+        return Panel(
+            "Your address is not proved yet",
+            text: "Until it is, you get no mail, and roles that teams have named it for wait.",
+            [PostButton(csrf: visit.session.csrfToken, label: "Mail me a link", href: .proofMail)])
+    }
+
+    private func newTokenForm(csrf: String) -> LineForm {
+        let fields: [FormField] = [
+            .text("label", "What is it for?", FormValues(""), help: "For example ci.", isOptional: false),
+            .choice("may", "It may", "all", [("all", "Do all that you may"), ("read", "Only read")]),
+            .choice("days", "It expires", "90", Self.tokenLives),
+        ]
+        return LineForm(csrf: csrf, href: .newToken, fields: fields, button: "Make a token")
     }
 
     private func passwordAction(_ session: Session) -> ActionView {

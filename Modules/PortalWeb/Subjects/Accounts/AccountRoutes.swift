@@ -8,32 +8,38 @@ internal import Tenancy
 extension APIServer {
     var accountRoutes: [Route] {
         [
-            Route(.post, "accounts", "Register", .anybody, use: register),
-            Route(.get, "accounts", "All accounts", .platformAdmin, query: .paging, use: accounts),
+            Route(.post, "accounts", "Register", .anybody, use: register).offered(on: .register, by: "portal register"),
+            Route(.get, "accounts", "All accounts", .platformAdmin, query: [.words] + .paging, use: accounts)
+                .offered(on: .accounts, by: "portal accounts"),
             Route(
-                .patch, "accounts/{account}", "Shut an account out, or make it an administrator", .platformAdmin,
-                use: editAccount),
+                .get, "accounts/{account}",
+                "An account's tenants, tokens and keys, and what it would leave without an administrator",
+                .platformAdmin, use: holdings
+            )
+            .offered(on: .person(":account"), by: "portal account"),
+            Route(
+                .patch, "accounts/{account}", "Shut an account out, or make it an administrator or a cost viewer",
+                .platformAdmin,
+                use: editAccount
+            ).offered(on: .person(":account"), by: "portal accounts"),
             Route(
                 .delete, "accounts/{account}", "Delete my account, or as a platform administrator another one",
-                .account, use: deleteAccount),
+                .account, use: deleteAccount
+            ).offered(on: .deleteOwnAccount, .deleteAccount(":account"), by: "portal delete-account"),
+            Route(.post, "tokens", "Make a token for a program", .anybody, use: makeToken).offered(
+                on: .newToken, .signIn, by: "portal token", "portal login"),
+            Route(.get, "tokens", "My tokens", .account, query: .paging, use: tokens).offered(
+                on: .account, by: "portal tokens"),
+            Route(.delete, "tokens/{token}", "Revoke a token", .account, use: revokeToken)
+                .offered(on: .revokeToken(":token"), .revokeToken(":token", of: ":account"), by: "portal tokens"),
+            Route(.get, "me", "Who I am, and where I belong", .account, use: me).offered(
+                on: .account, by: "tenant list"),
             Route(
-                .post, "accounts/{account}/password-link", "Make a link that sets a forgotten password, once",
-                .platformAdmin, use: makePasswordLink),
-            Route(
-                .post, "password-resets", "Set a password with the code of such a link; ends the account's sessions",
-                .anybody, use: resetPassword),
-            Route(
-                .post, "tenants/{tenant}/members/{account}/invitation",
-                "Make a link by which a member proves the address to this tenant, once", .admin, use: makeInvitationLink
-            ),
-            Route(.post, "me/memberships", "Accept an invitation with the code of its link", .account, use: accept),
-            Route(.post, "tokens", "Make a token for a program", .anybody, use: makeToken),
-            Route(.get, "tokens", "My tokens", .account, query: .paging, use: tokens),
-            Route(.delete, "tokens/{token}", "Revoke a token", .account, use: revokeToken),
-            Route(.get, "me", "Who I am, and where I belong", .account, use: me),
-            Route(
-                .put, "me/password", "Change my password; ends my sessions in browsers", .account, use: changePassword),
-            Route(.get, "environments", "The clusters that this portal knows", .account, use: environments),
+                .put, "me/password", "Change my password; ends my sessions in browsers", .account, use: changePassword
+            )
+            .offered(on: .changePassword, by: "portal change-password"),
+            Route(.get, "environments", "The clusters that this portal knows", .account, use: environments)
+                .offered(on: .newApplication, by: "export"),
         ]
     }
 
@@ -47,7 +53,23 @@ extension APIServer {
 
     private func accounts(_ call: Call) async throws -> OK<List<AccountView>> {
         let (start, count) = try call.page()
-        return OK(List(try await service.accounts(from: start, atMost: count, for: call.account), AccountView.init))
+        let page = try await service.accounts(
+            matching: call.query(.words), from: start, atMost: count, for: call.account)
+        return OK(List(page, AccountView.init))
+    }
+
+    private func holdings(_ call: Call) async throws -> OK<HoldingsView> {
+        try call.account.checkIsPlatformAdmin()
+        let holdings = try await service.holdings(of: call.path("account"), for: call.account)
+        let keys = holdings.keys.map {
+            SeenKeyView(
+                application: $0.application.user, environment: $0.application.environment, number: $0.key.number)
+        }
+        return OK(
+            HoldingsView(
+                account: AccountView(holdings.account),
+                tenants: holdings.seats.map { Membership(tenant: $0.member.tenant, role: $0.member.role) },
+                lastAdministratorOf: holdings.orphanedTenants, tokens: holdings.tokens.map(TokenView.init), keys: keys))
     }
 
     private func editAccount(_ call: Call, _ edit: AccountEdit) async throws -> OK<AccountView> {
@@ -78,29 +100,6 @@ extension APIServer {
         return Done()
     }
 
-    // MARK: Links
-
-    private func makePasswordLink(_ call: Call) async throws -> Created<NewLink> {
-        let link = try await service.makePasswordLink(for: call.path("account"), by: call.account)
-        return Created(NewLink(link, to: .resetPassword, at: call.origin))
-    }
-
-    private func resetPassword(_ call: Call, _ reset: PasswordReset) async throws -> Done {
-        _ = try await service.resetPassword(code: reset.code, to: reset.newPassword)
-        return Done()
-    }
-
-    private func makeInvitationLink(_ call: Call) async throws -> Created<NewLink> {
-        let link = try await service.makeInvitationLink(
-            for: call.path("account"), to: call.path("tenant"), by: call.account)
-        return Created(NewLink(link, to: .invitation, at: call.origin))
-    }
-
-    private func accept(_ call: Call, _ link: InvitationCode) async throws -> Created<Membership> {
-        let invitation = try await call.service.acceptInvitation(code: link.code, by: call.account)
-        return Created(Membership(tenant: invitation.tenant, role: invitation.role))
-    }
-
     // MARK: Tokens
 
     private func makeToken(_ call: Call, _ login: Login) async throws -> Created<NewToken> {
@@ -126,18 +125,16 @@ extension APIServer {
     }
 }
 
+extension Parameter {
+    static let words = Parameter(name: "search", meaning: "Words that begin the names or addresses")
+}
+
 extension AccountView {
     fileprivate init(_ account: Account) {
         self.init(
             email: account.email, name: account.name, isPlatformAdmin: account.isPlatformAdmin,
             isDisabled: account.isDisabled, isProved: account.provedAt != nil,
             isCostViewer: account.isCostViewer == true)
-    }
-}
-
-extension NewLink {
-    init(_ link: FreshLink, to page: PagePath, at origin: String) {
-        self.init(url: "\(origin)\(page.with("code", link.code))", code: link.code, expires: Moment(link.expiresAt))
     }
 }
 

@@ -17,6 +17,9 @@ struct Door: PageContent {
     var question = ""
     var other: String?
     var otherHref: PagePath
+    var forgottenHref: PagePath?
+    /// A last word below the form.
+    var remark: String?
 }
 
 // Signing in and out, registration, and the way back in after a forgotten password.
@@ -31,6 +34,8 @@ extension PortalPages {
                 try await show(registrationDoor(FormValues(request.uri.query ?? "")), request)
             },
             .open(.post, .register, register),
+            .open(.get, .forgottenPassword) { request, _ in try await show(forgottenDoor(FormValues("")), request) },
+            .open(.post, .forgottenPassword, requestPasswordLink),
             .open(.get, .resetPassword) { request, _ in try await show(passwordDoor(request), request) },
             .open(.post, .resetPassword) { request, _ in try await resetPassword(request) },
             .open(.post, .signOut) { request, _ in try await signOut(request) },
@@ -50,31 +55,29 @@ extension PortalPages {
     }
 
     private func signInDoor(_ values: FormValues) -> Door {
-        var email = FormField.text("email", "Email", values, isOptional: false)
-        (email.input, email.autocomplete) = ("email", "username")
         let form = FormView(
             heading: "Sign in", action: .signIn, csrf: "",
-            groups: [.init(fields: [email, .password("password", "Password", autocomplete: "current-password")])],
+            groups: [
+                .init(fields: [.email(values), .password("password", "Password", autocomplete: "current-password")])
+            ],
             submit: "Sign in")
         return Door(
             form: form, next: Self.safe(values["next"]), hasProvider: identity.hasProvider, question: "New here?",
             other: service.allowsRegistration ? "Make an account" : nil,
-            otherHref: PagePath.register.with("next", Self.safe(values["next"])))
+            otherHref: PagePath.register.with("next", Self.safe(values["next"])), forgottenHref: .forgottenPassword,
+            remark: values["next"].hasPrefix("\(PagePath.invitation)?")
+                ? "To accept the invitation, use an account with the address that was invited."
+                : "Invited to a team? Open the link of your invitation.")
     }
 
     private func registrationDoor(_ values: FormValues) -> Door {
-        var (name, email) = (
-            FormField.text("name", "Your name", values, isOptional: false),
-            FormField.text("email", "Email", values, isOptional: false)
-        )
-        name.autocomplete = "name"
-        (email.input, email.autocomplete) = ("email", "username")
+        let name = FormField(name: "name", label: "Your name", value: values["name"], autocomplete: "name")
         let help = "\(SelfService.passwordLengthMin) characters or more."
         let form = FormView(
             heading: "Make an account", action: .register, csrf: "",
             groups: [
                 .init(fields: [
-                    name, email, .password("password", "Password", help: help, autocomplete: "new-password"),
+                    name, .email(values), .password("password", "Password", help: help, autocomplete: "new-password"),
                 ])
             ],
             submit: "Make the account")
@@ -82,6 +85,35 @@ extension PortalPages {
         return Door(
             form: form, next: next, question: "You have one?", other: "Sign in",
             otherHref: PagePath.signIn.with("next", next))
+    }
+
+    private func forgottenDoor(_ values: FormValues) -> Door {
+        var form = FormView(
+            heading: "A forgotten password", intro: "Ask a platform administrator for a link that sets a new password.",
+            action: .forgottenPassword, csrf: "", groups: [], submit: "")
+        if service.messenger.sendsMail {
+            (form.intro, form.submit) = ("The portal mails you a link that sets a new password.", "Mail me the link")
+            form.groups = [.init(fields: [.email(values)])]
+        }
+        return Door(
+            form: form, question: "You know it again?", other: "Sign in", otherHref: .signIn,
+            remark: "If no administrator can sign in, the cluster’s operator makes a link with myelin portal recover.")
+    }
+
+    @Sendable private func requestPasswordLink(_ request: Request, _ context: PortalContext) async throws -> Response {
+        let values = try await request.form()
+        guard identity.isGenuine(request, csrfToken: values["csrf"]) else { throw StaleForm() }
+        var door = forgottenDoor(values)
+        do {
+            try service.requestPasswordLink(for: values["email"], from: context.host)
+        } catch let refusal as TenancyRefusal {
+            door.form.note(refusal)
+            return try await show(door, request, status: .unprocessableContent)
+        }
+        door.form.intro =
+            "If \(values["email"]) has an account with a password, the link is on its way. It works for a day."
+        door.form.submit = ""
+        return try await show(door, request)
     }
 
     private func passwordDoor(_ request: Request) async throws -> Door {
@@ -163,6 +195,10 @@ extension PortalPages {
 }
 
 extension FormField {
+    fileprivate static func email(_ values: FormValues) -> FormField {
+        FormField(name: "email", label: "Email", value: values["email"], input: "email", autocomplete: "username")
+    }
+
     static func password(_ name: String, _ label: String, help: String = "", autocomplete: String) -> FormField {
         FormField(name: name, label: label, help: help, input: "password", autocomplete: autocomplete)
     }

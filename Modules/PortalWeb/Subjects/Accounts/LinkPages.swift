@@ -4,23 +4,20 @@ internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-/// A link that was just made, for its maker to pass on.
-struct LinkPage: PageContent {
-    static let template = Template("link", PackageResources.link_mustache)
-
-    let heading, url, until: String
-    /// What the link lets its holder do.
-    let power: String
-    let backHref: PagePath
-
-    func answer(at place: PageView.Place) -> PageAnswer { .page(PageView(heading, at: place, self)) }
-}
-
-extension LinkPage {
-    init(_ heading: String, _ link: FreshLink, to page: PagePath, at origin: String, power: String, back: PagePath) {
-        self.init(
-            heading: heading, url: NewLink(link, to: page, at: origin).url, until: Words.date(link.expiresAt),
-            power: power, backHref: back)
+extension FreshLink {
+    /// Shows the link to its maker, who passes it on.
+    ///
+    /// - Parameter power: What the link lets its holder do.
+    func page(
+        _ heading: String, to target: PagePath, _ visit: Visit, at place: PageView.Place, power: String, back: PagePath
+    ) -> PageAnswer {
+        let panel = Panel(
+            "Pass it on in a way that reaches only that person", text: power, link: PageLink("Back", back),
+            [
+                SecretView(lead: "The link", secret: NewLink(self, to: target, at: visit.origin).url),
+                Callout("It works once, until \(Words.date(expiresAt)). A new link ends this one."),
+            ])
+        return .page(PageView(PageHead(heading: heading), at: place, [panel]))
     }
 }
 
@@ -30,10 +27,14 @@ extension PortalPages {
             .post(.invitationLink(":team")) { visit in
                 let team = try visit.part("team")
                 let link = try await service.makeInvitationLink(for: visit.values["email"], to: team, by: visit.account)
-                return LinkPage(
-                    "An invitation to the team \(team)", link, to: .invitation, at: visit.origin,
-                    power: "Whoever opens it, signed in as \(link.email), joins the team.", back: .team(team)
-                ).answer(at: .teams)
+                return link.page(
+                    "An invitation to the team \(team)", to: .invitation, visit, at: .teams,
+                    power: "Whoever opens it, signed in as \(link.email), joins the team.", back: .team(team))
+            },
+            .post(.invitationMail(":team")) { visit in
+                let team = try visit.part("team")
+                try await service.mailInvitation(for: visit.values["email"], to: team, by: visit.account)
+                return .seeOther(.team(team).with("mailed", 1))
             },
             .get(.invitation) { visit in
                 let code = visit.values["code"]
@@ -48,6 +49,29 @@ extension PortalPages {
             .post(.invitation) { visit in
                 let invitation = try await service.acceptInvitation(code: visit.values["code"], by: visit.account)
                 return .seeOther(.team(invitation.tenant))
+            },
+        ]
+    }
+
+    var proofPages: [PageRoute] {
+        [
+            .post(.proofMail) { visit in
+                try await service.mailProofLink(to: visit.account)
+                return .seeOther(.account.with("mailed", 1))
+            },
+            // Mail scanners open links, so opening it changes nothing.
+            .get(.proof) { visit in
+                let form = FormView(
+                    heading: "Confirm your address",
+                    intro: "You then get mail, and the roles that wait for \(visit.account.email).",
+                    action: PagePath.proof.with("code", visit.values["code"]), csrf: visit.session.csrfToken,
+                    groups: [],
+                    submit: "Confirm it", cancelHref: .account)
+                return .page(PageView(form, at: .account))
+            },
+            .post(.proof) { visit in
+                _ = try await service.proveAddress(code: visit.values["code"], of: visit.account)
+                return .seeOther(.account, .saved)
             },
         ]
     }

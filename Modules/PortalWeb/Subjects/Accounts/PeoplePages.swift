@@ -5,44 +5,32 @@ internal import Tenancy
 internal import Text
 internal import Transport
 
-/// What a platform administrator can do with one account.
-struct PersonPage: PageContent {
-    static let template = Template("person", PackageResources.person_mustache)
-
-    let person, email, standing: String
-    let actions: [ActionView]
-    let accountsHref = PagePath.accounts
-}
-
 // The accounts, for the platform's administrators.
 extension PortalPages {
-    private static let accountCountPerPage = 100
-
     var peoplePages: [PageRoute] {
         [
             .get(.accounts, showAccounts),
-            .get(.person(":account")) { visit in
-                let account = try await service.account(visit.namedAccount(), for: visit.account)
-                let page = PersonPage(
-                    person: account.name, email: account.email, standing: account.standing,
-                    actions: actions(on: account, csrf: visit.session.csrfToken))
-                return .page(PageView(account.name, at: .account, page))
-            },
+            .get(.person(":account"), showPerson),
             .post(.person(":account")) { visit in
                 let account = try await service.editAccount(
                     visit.namedAccount(), isDisabled: Bool(visit.values["isDisabled"]),
-                    isPlatformAdmin: Bool(visit.values["isPlatformAdmin"]), by: visit.account)
+                    isPlatformAdmin: Bool(visit.values["isPlatformAdmin"]),
+                    isCostViewer: Bool(visit.values["isCostViewer"]), by: visit.account)
                 return .seeOther(.person(account.email.formEncoded), .saved)
             },
             .post(.passwordLink(of: ":account")) { visit in
                 let link = try await service.makePasswordLink(for: visit.namedAccount(), by: visit.account)
-                return LinkPage(
-                    "A link for a new password", link, to: .resetPassword, at: visit.origin,
+                return link.page(
+                    "A link for a new password", to: .resetPassword, visit, at: .admin,
                     power: "Whoever opens it can set the password of \(link.email).",
-                    back: .person(link.email.formEncoded)
-                ).answer(at: .account)
+                    back: .person(link.email.formEncoded))
+            },
+            .post(.revokeToken(":token", of: ":account")) { visit in
+                try await service.revokeToken(try visit.part("token"), by: visit.account)
+                return .seeOther(.person(try visit.namedAccount().formEncoded), .removed)
             },
             .post(.deleteAccount(":account")) { visit in
+                try visit.requireConfirmation(of: visit.namedAccount())
                 try await service.deleteAccount(visit.namedAccount(), by: visit.account)
                 return .seeOther(.accounts, .deleted)
             },
@@ -50,62 +38,115 @@ extension PortalPages {
     }
 
     @Sendable private func showAccounts(_ visit: Visit) async throws -> PageAnswer {
-        let start = Int(UInt32(visit.values["from"]) ?? 0)
-        let page = try await service.accounts(from: start, atMost: Self.accountCountPerPage, for: visit.account)
+        let query = ListQuery(visit)
+        let page = try await service.accounts(
+            matching: visit.values.filled("search"), from: query.start, atMost: query.count, for: visit.account)
         let rows: [[TableView.Cell]] = page.items.map {
-            [.init($0.email, note: $0.name, href: .person($0.email.formEncoded)), .init($0.standing)]
+            [
+                .init($0.name, note: $0.email, href: .person($0.email.formEncoded)), .init("", tags: $0.tags),
+                .init(Words.date($0.createdAt)),
+            ]
         }
-        let panel = Panel(
-            title: "By address", table: TableView(["Account", "Standing"], rows: rows),
-            link: page.next.map { PageLink("Further accounts", PagePath.accounts.with("from", $0)) })
-        let intro = "Open an account to help with a forgotten password, to appoint it, to shut it out or to delete it."
-        return .page(PageView(ReportView(heading: "Accounts", intro: intro, panels: [panel]), at: .account))
+        let list = ListView(
+            query, columns: [.text("Person"), .text("Standing"), .figure("Since")], rows: rows,
+            hasMore: page.next != nil, filters: [.text("search", "Name or address", visit.values)],
+            empty: "No account has such a name or address.")
+        return .page(AdminTab.accounts.page([list]))
     }
 
-    private func actions(on account: Account, csrf: String) -> [ActionView] {
+    @Sendable private func showPerson(_ visit: Visit) async throws -> PageAnswer {
+        try visit.account.checkIsPlatformAdmin()
+        let holdings = try await service.holdings(of: visit.namedAccount(), for: visit.account)
+        let (account, csrf) = (holdings.account, visit.session.csrfToken)
         let step = account.email.formEncoded
-        func edit(_ field: String, to value: Bool, _ does: String, _ consequence: String) -> ActionView {
+        let head = PageHead(
+            heading: account.name, tags: account.tags, intro: "\(account.email), since \(Words.date(account.createdAt))"
+        )
+        let orphans = holdings.orphanedTenants
+        let warning = Callout(
+            "Without this account, nobody administers \(orphans.joined(separator: ", ")).",
+            account.isDisabled ? .bad : .warning)
+        let successors = orphans.map { successorAction(for: $0, csrf: csrf, back: .person(step)) }
+        var teams = Panel("Teams", holdings.teamsTable, empty: "It is in no team.")
+        teams.inside = successors.map(\.html)
+        let tokens = Panel(
+            "Tokens", holdings.tokensTable(csrf: csrf) { .revokeToken($0, of: step) }, empty: "It has no token.")
+        let keys = Panel(
+            "Keys that this person was shown",
+            text: "They belong to the applications, and go on working without the account. Replace them if it leaves.",
+            keysTable(holdings), empty: "None that still works.")
+        let actions =
+            account.has(visit.account.email)
+            ? Panel("Change the account", [Callout("Another administrator has to change your own account.")])
+            : Panel("Change the account", actions(on: holdings, csrf: csrf))
+        let parts = Stack([Stack([teams, tokens, keys]), actions], as: .two)
+        var page = PageView(head, at: .admin, [orphans.isEmpty ? nil : warning, parts])
+        page.ancestors = [PageView.Place.admin.link, PageLink("Accounts", .accounts)].compactMap(\.self)
+        return .page(page)
+    }
+
+    private func keysTable(_ holdings: Holdings) -> TableView? {
+        let rows: [[TableView.Cell]] = holdings.keys.map {
+            let (user, environment) = ($0.application.user, $0.application.environment)
+            return [
+                .init(user, href: href(.application(user), in: environment), tags: environmentTags(environment)),
+                .init("\($0.key.number)"), .init(TimeText($0.key.issuedAt).ago),
+            ]
+        }
+        return TableView(["Application", "Key", "Issued"], rows: rows)
+    }
+
+    private func successorAction(for team: String, csrf: String, back: PagePath) -> ActionView {
+        var email = FormField.name("email", "Email of the successor", FormValues(""), help: "")
+        email.idPrefix = "\(team)-"
+        return ActionView(
+            csrf: csrf, does: "Name a successor for \(team)",
+            consequence: "That account becomes an administrator of \(team).",
+            button: "Name the successor", href: PagePath.members(of: team).with("next", back),
+            fields: [email, .hidden("role", TenantRole.admin.rawValue)])
+    }
+
+    private func actions(on holdings: Holdings, csrf: String) -> [ActionView?] {
+        let account = holdings.account
+        let step = account.email.formEncoded
+        func edit(_ field: String, to value: Bool, _ does: String, _ consequence: String, _ button: String)
+            -> ActionView
+        {
             ActionView(
-                csrf: csrf, does: does, consequence: consequence, button: does,
+                csrf: csrf, does: does, consequence: consequence, button: button,
                 href: PagePath.person(step).with(field, value))
         }
-        return [
-            ActionView(
-                csrf: csrf, does: "Help with a forgotten password",
-                consequence: "You get a link that sets a new password, once. Make sure who is asking for it.",
-                button: "Make the link", href: .passwordLink(of: step)),
+        let reset = ActionView(
+            csrf: csrf, does: "Reset the password",
+            consequence: "You get a link that sets a new password, once. Make sure who is asking for it.",
+            button: "Make the link", href: .passwordLink(of: step))
+        let costs =
+            account.isCostViewer == true
+            ? edit(
+                "isCostViewer", to: false, "End the role of cost viewer", "It then sees the costs of its own teams.",
+                "End it")
+            : edit(
+                "isCostViewer", to: true, "Let it see all costs",
+                "It reads the usage and the statements of every team. That gives it no access to records.",
+                "Make it a cost viewer")
+        let power =
             account.isPlatformAdmin
-                ? edit("isPlatformAdmin", to: false, "End the appointment", "The account keeps its roles in teams.")
-                : edit(
-                    "isPlatformAdmin", to: true, "Appoint as platform administrator",
-                    "The account can then do everything, in every team."),
+            ? edit(
+                "isPlatformAdmin", to: false, "End the appointment", "The account keeps its roles in teams.", "End it")
+            : edit(
+                "isPlatformAdmin", to: true, "Make it a platform administrator",
+                "The account can then do everything, in every team.", "Appoint it")
+        let access =
             account.isDisabled
-                ? edit("isDisabled", to: false, "Let in again", "Its password and its tokens work again.")
-                : edit("isDisabled", to: true, "Shut out", "Its sessions and tokens stop working. It keeps its roles."),
-            .deletingAccount(csrf: csrf, href: .deleteAccount(step)),
-        ]
-    }
-}
-
-extension ActionView {
-    static func deletingAccount(csrf: String, href: PagePath) -> ActionView {
-        ActionView(
-            csrf: csrf, does: "Delete the account",
-            consequence: "Its tokens, roles and invitations end for good. What it made stays with its teams.",
-            button: "Delete it", href: href, isDanger: true)
+            ? edit(
+                "isDisabled", to: false, "Enable the account", "Its password and its tokens work again.", "Enable it")
+            : edit(
+                "isDisabled", to: true, "Disable the account",
+                "Its password, sessions and tokens stop working at once. It keeps its roles.", "Disable it")
+        return [reset, costs, power, access, holdings.deletion(csrf: csrf, href: .deleteAccount(step))]
     }
 }
 
 extension Visit {
     fileprivate func namedAccount() throws -> String { try part("account").percentDecoded ?? "" }
-}
-
-extension Account {
-    fileprivate var standing: String {
-        let traits = [
-            isDisabled ? "shut out" : nil, isPlatformAdmin ? "platform administrator" : nil,
-            provedAt == nil ? "address not proved" : "address proved",
-        ]
-        return traits.compactMap(\.self).joined(separator: ", ")
-    }
 }

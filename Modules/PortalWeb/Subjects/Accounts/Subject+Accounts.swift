@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
+internal import Tenancy
 
 extension Subject {
     /// People, their passwords, sessions, tokens and invitations.
     static let accounts = Subject(
-        routes: \.accountRoutes,
-        pages: { $0.doorPages + $0.accountPages + $0.peoplePages + $0.invitationPages },
-        contents: [Door.self, AccountPage.self, PersonPage.self, LinkPage.self],
-        jobs: [.tokenExpiry, .groupExpiry],
-        indexedMembers: ["account", "createdAt", "expiresAt", "group", "groupsUntil", "identity"])
+        routes: { $0.accountRoutes + $0.linkRoutes },
+        pages: { $0.doorPages + $0.accountPages + $0.peoplePages + $0.invitationPages + $0.proofPages },
+        contents: [Door.self, LineForm.self, SecretView.self],
+        jobs: [.tokenExpiry, .tokenUses, .passwordLinks, .groupExpiry],
+        indexedMembers: ["account", "createdAt", "expiresAt", "group", "groupsUntil", "identity"],
+        searchedMembers: [Account.kind: ["name", "email"]])
 }
 
 extension PagePath {
@@ -23,13 +25,20 @@ extension PagePath {
     static func revokeToken(_ token: String) -> PagePath { PagePath("account", "tokens", token, "revoke") }
     static let changePassword = PagePath("account", "password")
     static let deleteOwnAccount = PagePath("account", "delete")
-    static let resetPassword = PagePath("password")
-    static let invitation = PagePath("invitation")
+    static let resetPassword = PagePath(LinkTarget.password.rawValue)
+    static let forgottenPassword = PagePath("forgotten-password")
+    static let invitation = PagePath(LinkTarget.invitation.rawValue)
+    static let proof = PagePath(LinkTarget.proof.rawValue)
+    static let proofMail = PagePath("account", "confirmation")
     /// The form names the member in its field `email`.
     static func invitationLink(_ team: String) -> PagePath { PagePath("teams", team, "invitations") }
+    static func invitationMail(_ team: String) -> PagePath { PagePath("teams", team, "invitations", "mail") }
     static let accounts = PagePath("accounts")
     // The caller encodes the address.
     static func person(_ account: String) -> PagePath { PagePath("accounts", account) }
     static func passwordLink(of account: String) -> PagePath { PagePath("accounts", account, "password-link") }
+    static func revokeToken(_ token: String, of account: String) -> PagePath {
+        PagePath("accounts", account, "tokens", token, "revoke")
+    }
     static func deleteAccount(_ account: String) -> PagePath { PagePath("accounts", account, "delete") }
 }

@@ -2,39 +2,6 @@
 
 internal import Tenancy
 
-extension ApplicationsView {
-    static let examples = [
-        ApplicationsView(
-            teams: [
-                Team(
-                    team: "payments",
-                    applications: [
-                        Row(
-                            href: .application("payments.billing"), application: "payments.billing",
-                            tags: ["production"], keyed: .example, trouble: "not ready")
-                    ]), Team(team: "reports", applications: []),
-            ]),
-        ApplicationsView(
-            teams: []),
-    ]
-}
-
-extension ApplicationPage {
-    static let examples = [
-        ApplicationPage(
-            application: "reports.daily", team: "reports", program: "Quix Streams",
-            settingsHref: .program(of: "reports.daily"), teamHref: .team("reports"), tags: ["production"],
-            keys: [Key(number: 1, issued: .example), Key(number: 2, issued: .example)],
-            trouble: "The cluster does not know it yet.",
-            claims: [Claim(things: "Topics", prefix: "changelog__reports.")],
-            grants: [
-                Grant(
-                    topic: "payments.orders", topicHref: .topic("payments.orders"), operation: "read",
-                    until: "1 May 2028")
-            ], actions: [.example])
-    ]
-}
-
 extension ProgramView {
     static let examples = [nil, "payments.billing"].map {
         ProgramView(
@@ -49,7 +16,7 @@ extension KeyView {
             settings: [Setting(setting: "sasl.password", set: "x7Kq")], registryURL: "https://127.0.0.1:8081",
             trust: "PEM", trustHref: "data:application/x-pem-file,PEM", programFile: ProgramView.examples[0],
             snippets: [.example(to: .write, password: "x7Kq")], nextHref: .topic("payments.orders"),
-            nextText: "Go to payments.orders")
+            nextText: "Go to payments.orders", key: "x7Kq", properties: "sasl.password=x7Kq", onwardHref: .topics)
     ]
 }
 

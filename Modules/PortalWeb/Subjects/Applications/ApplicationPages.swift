@@ -1,76 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalService
-internal import Primitives
 internal import Tenancy
-
-struct ApplicationsView: PageContent {
-    static let template = Template("applications", PackageResources.applications_mustache)
-
-    struct Team: Sendable {
-        let team: String
-        let applications: [Row]
-    }
-
-    struct Row: Sendable {
-        let href: PagePath
-        let application: String
-        let tags: [String]
-        let keyed: TimeText?
-        let trouble: String?
-    }
-
-    let teams: [Team]
-    let newHref = PagePath.newApplication
-    let startHref = PagePath.start
-}
-
-struct ApplicationPage: PageContent {
-    static let template = Template("application", PackageResources.application_mustache)
-
-    struct Grant: Sendable {
-        let topic: String
-        let topicHref: PagePath
-        let operation: String
-        let until: String?
-    }
-
-    struct Claim: Sendable {
-        let things, prefix: String
-    }
-
-    struct Key: Sendable {
-        let number: Int
-        let issued: TimeText
-    }
-
-    let application, team, program: String
-    /// nil for a plain client, which has no file of settings.
-    let settingsHref: PagePath?
-    let teamHref: PagePath
-    let tags: [String]
-    let keys: [Key]
-    let trouble: String?
-    /// The names that its program needs beyond the team's prefix.
-    let claims: [Claim]
-    let grants: [Grant]
-    var actions: [ActionView]
-    let topicsHref = PagePath.topics
-}
 
 extension PortalPages {
     var applicationPages: [PageRoute] {
         [
-            .get(.applications, showApplications),
-            .get(.newApplication) { .page(PageView(try await newApplicationForm($0), at: .applications)) },
-            .post(.newApplication) { visit in
-                try await submit(try await newApplicationForm(visit), at: .applications) {
-                    let settings = try await service.createApplication(
-                        visit.values["name"], of: visit.values["team"], in: visit.environment,
-                        as: try Program(visit.values), by: visit.account)
-                    return try await keyPage(settings, "\(settings.application.user) is ready")
-                }
-            },
             .get(.application(":application"), showApplication),
             .get(.program(of: ":application")) { visit in
                 let application = try await self.application(visit)
@@ -106,6 +41,7 @@ extension PortalPages {
                 return .seeOther(href(.application(application.user), in: application.environment), .revoked)
             },
             .post(.deleteApplication(":application")) { visit in
+                try visit.requireConfirmation(of: visit.part("application"))
                 try await service.deleteApplication(
                     try visit.part("application"), in: visit.environment, by: visit.account)
                 return .seeOther(.applications, .deleted)
@@ -117,68 +53,33 @@ extension PortalPages {
         try await service.application(try visit.part("application"), in: visit.environment, for: visit.account)
     }
 
-    @Sendable private func showApplications(_ visit: Visit) async throws -> PageAnswer {
-        var teams: [ApplicationsView.Team] = []
-        for team in try await service.tenants(of: visit.account) {
-            let applications = try await service.applications(of: team.name, for: visit.account)
-            teams.append(
-                ApplicationsView.Team(
-                    team: team.name,
-                    applications: applications.map {
-                        ApplicationsView.Row(
-                            href: href(.application($0.user), in: $0.environment), application: $0.user,
-                            tags: tags(in: $0.environment), keyed: $0.keyedAt.map { TimeText($0) },
-                            trouble: $0.trouble == nil ? nil : "not ready")
-                    }))
-        }
-        return .page(PageView("Applications", at: .applications, ApplicationsView(teams: teams)))
-    }
-
-    private func newApplicationForm(_ visit: Visit) async throws -> FormView {
-        let teams = try await service.tenants(of: visit.account).map(\.name)
-        guard !teams.isEmpty else {
-            throw TenancyRefusal.forbidden(needs: "a team: make one, or have a colleague add you")
-        }
-        var fields = [
-            FormField.choice("team", "Team", visit.values.filled("team") ?? teams[0], teams.map { ($0, $0) }),
-            .name("name", "Name of the program", visit.values, help: "For example billing."),
-            .program(visit.values["program"]),
-        ]
-        if service.environments.count > 1 {
-            let names = service.environments.map { ($0.name, $0.name) }
-            fields.append(.choice("environment", "Cluster", visit.environment ?? names[0].0, names))
-        }
-        return FormView(
-            heading: "New application", intro: "It gets a key, and may use all topics of its team.",
-            action: .newApplication, csrf: visit.session.csrfToken, groups: [.init(fields: fields)],
-            submit: "Create it and show the key", cancelHref: .applications)
-    }
+    /// Names the environment if the portal has several.
+    func environmentTags(_ environment: String) -> [Tag] { service.environments.count > 1 ? [Tag(environment)] : [] }
 
     @Sendable private func showApplication(_ visit: Visit) async throws -> PageAnswer {
         let application = try await self.application(visit)
-        let role = try await service.role(of: visit.account, in: application.tenant) ?? .viewer
-        let granted = try await service.grants(of: application)
-        let transferred = try await service.transferredTopics(of: application).map { topic in
-            ApplicationPage.Grant(
-                topic: topic.name, topicHref: href(topic),
-                operation: topic.tenant == application.tenant ? "write and read" : "only as \(topic.tenant) grants it",
-                until: nil)
+        let (user, team, environment) = (application.user, application.tenant, application.environment)
+        let role = try await service.role(of: visit.account, in: team) ?? .viewer
+        let activity = try await service.activity(of: application)
+        let settings = PageLink("Its settings", href(.program(of: user), in: environment))
+        let head = PageHead(
+            heading: user, tags: environmentTags(environment),
+            buttons: [PageLink("Its team", .team(team))] + (application.program == .client ? [] : [settings]),
+            intro:
+                "\(application.program.title). Made by \(application.createdBy) on \(Words.date(application.createdAt))."
+        )
+        let trouble = application.trouble.map {
+            Callout("The cluster does not know it yet: \($0.reason). It is tried again.", .warning)
         }
-        let view = ApplicationPage(
-            application: application.user, team: application.tenant, program: application.program.title,
-            settingsHref: application.program == .client
-                ? nil : href(.program(of: application.user), in: application.environment),
-            teamHref: .team(application.tenant), tags: tags(in: application.environment),
-            keys: application.keys.map { ApplicationPage.Key(number: $0.number, issued: TimeText($0.issuedAt)) },
-            trouble: application.trouble.map { "The cluster does not know it yet: \($0.reason). It is tried again." },
-            claims: application.claims.filter { $0.name != "\(application.tenant)." }.map(ApplicationPage.Claim.init),
-            grants: transferred
-                + granted.map {
-                    ApplicationPage.Grant(
-                        topic: $0.topic, topicHref: href(.topic($0.topic), in: $0.environment),
-                        operation: $0.operation.rawValue, until: $0.expiresAt.map(Words.date))
-                }, actions: actions(on: application, role: role, csrf: visit.session.csrfToken))
-        return .page(PageView(application.user, at: .applications, view))
+        let use = [
+            activity.chart, try await groupsPanel(of: application, visit), try await accessPanel(of: application),
+        ]
+        let actions = actions(on: application, role: role, csrf: visit.session.csrfToken)
+        let care = [
+            try await connectionPanel(of: application), actions.isEmpty ? nil : Panel("Keys and changes", actions),
+        ]
+        let tiles = Tiles(activity.facts + [application.keysFact])
+        return .page(PageView(head, at: .applications, [trouble, tiles, Stack([Stack(use), Stack(care)], as: .two)]))
     }
 
     private func actions(on application: ClientApplication, role: TenantRole, csrf: String) -> [ActionView] {
@@ -190,10 +91,11 @@ extension PortalPages {
             fields: [.program(application.program.rawValue)])
         let deletion = ActionView(
             csrf: csrf, does: "Delete the application",
-            consequence: "Its keys and all its access to other teams’ topics are gone. Topics and events stay.",
+            consequence: "Its keys and all its access to other teams’ topics are gone. Topics and records stay.",
             button: "Delete \(application.user)",
-            href: href(.deleteApplication(application.user), in: application.environment), isDanger: true)
-        return [change] + keyActions(on: application, csrf: csrf) + (role == .admin ? [deletion] : [])
+            href: href(.deleteApplication(application.user), in: application.environment), isDanger: true,
+            fields: [.confirmation(of: application.user)])
+        return keyActions(on: application, csrf: csrf) + [change] + (role == .admin ? [deletion] : [])
     }
 
     private func keyActions(on application: ClientApplication, csrf: String) -> [ActionView] {
@@ -204,13 +106,13 @@ extension PortalPages {
         let replacement = ActionView(
             csrf: csrf, does: "Give it a new key",
             consequence: keys.isEmpty
-                ? "It can log in again with the new password."
-                : "Every present password stops working at once. Have the new one ready to be put in its place.",
+                ? "It can log in again with the new key."
+                : "Every present key stops working at once, as it should after a leak. To change keys without a pause, add a second key.",
             button: "Make the new key", href: address(PagePath.rotateKey))
         guard !keys.isEmpty else { return [replacement] }
         let addition = ActionView(
             csrf: csrf, does: "Add a second key",
-            consequence: "Both keys work. Move the program to the new one, then end the old one here.",
+            consequence: "Both keys work. Move the application to the new one, then end the old one here.",
             button: "Make the second key", href: address(PagePath.addKey))
         let endings = keys.map { key in
             ActionView(
@@ -227,18 +129,8 @@ extension PortalPages {
     }
 }
 
-extension ApplicationPage.Claim {
-    fileprivate init(_ claim: NameClaim) {
-        switch claim.resource {
-        case .topic: self.init(things: "Topics", prefix: claim.name)
-        case .group: self.init(things: "Groups", prefix: claim.name)
-        case .transactionalID: self.init(things: "Transactional ids", prefix: claim.name)
-        }
-    }
-}
-
 extension FormField {
-    fileprivate static func program(_ chosen: String) -> FormField {
+    static func program(_ chosen: String) -> FormField {
         .choice(
             "program", "What is it?", chosen, help: "Some programs name topics and groups in ways of their own.",
             Program.allCases.map { ($0.rawValue, $0.title) })
@@ -247,7 +139,7 @@ extension FormField {
 
 extension Program {
     /// A form without the field means a plain client.
-    fileprivate init(_ values: FormValues) throws(TenancyRefusal) {
+    init(_ values: FormValues) throws(TenancyRefusal) {
         guard let program = Program(rawValue: values.filled("program") ?? Program.client.rawValue) else {
             throw .invalid(field: "program", "has to be one of the list", validValue: Program.client.rawValue)
         }

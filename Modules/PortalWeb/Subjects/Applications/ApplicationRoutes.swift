@@ -1,51 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPTypes
+internal import Metering
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Usage
 
 extension APIServer {
     var applicationRoutes: [Route] {
         [
             Route(
+                .get, "applications", "The applications of my tenants; for a platform administrator, of all", .account,
+                query: [.words] + .paging, use: findApplications
+            )
+            .offered(on: .applications, by: "app list"),
+            Route(
+                .get, "applications/{application}/activity", "Its last use, and its traffic of two weeks", .viewer,
+                query: [.environment], use: activity
+            )
+            .offered(on: .application(":application"), by: "app activity"),
+            Route(
                 .get, "tenants/{tenant}/applications", "The applications of a tenant", .viewer, query: .paging,
-                use: applications),
+                use: applications
+            ).offered(on: .team(":team"), by: "app list"),
             Route(
                 .post, "tenants/{tenant}/applications", "Make an application, and get what its client needs",
-                .developer, use: createApplication),
+                .developer, use: createApplication
+            ).offered(on: .newApplication, .start, by: "app create"),
             Route(
-                .get, "applications/{application}", "One application", .viewer, query: [.environment], use: application),
+                .get, "applications/{application}", "One application", .viewer, query: [.environment], use: application
+            ).offered(on: .application(":application"), by: "app key list"),
             Route(
                 .patch, "applications/{application}", "Say which program an application is", .developer,
-                query: [.environment], use: changeApplication),
+                query: [.environment], use: changeApplication
+            ).offered(on: .program(of: ":application"), by: "app set"),
             Route(
                 .get, "applications/{application}/settings", "What its client needs, without the password", .viewer,
-                query: [.environment], use: applicationSettings),
+                query: [.environment], use: applicationSettings
+            ).offered(on: .application(":application"), .program(of: ":application"), by: "app settings"),
             Route(
                 .delete, "applications/{application}", "Delete an application with its access", .admin,
-                query: [.environment], use: deleteApplication),
+                query: [.environment], use: deleteApplication
+            ).offered(on: .deleteApplication(":application"), by: "app delete"),
             Route(
                 .post, "applications/{application}/key", "Give an application a new key in place of all that it has",
-                .developer, query: [.environment], use: rotateKey),
+                .developer, query: [.environment], use: rotateKey
+            ).offered(on: .rotateKey(of: ":application"), by: "app rotate"),
             Route(
                 .delete, "applications/{application}/key", "End all keys of an application", .developer,
-                query: [.environment], use: revokeKey),
+                query: [.environment], use: revokeKey
+            ).offered(on: .revokeKey(of: ":application"), by: "app revoke"),
             Route(
                 .post, "applications/{application}/keys", "Give an application a second key", .developer,
-                query: [.environment], use: addKey),
+                query: [.environment], use: addKey
+            ).offered(on: .addKey(to: ":application"), by: "app key add"),
             Route(
                 .get, "applications/{application}/keys/{key}", "When a key was issued", .viewer, query: [.environment],
-                use: keyEntry),
+                use: keyEntry
+            ).offered(on: .application(":application"), by: "app key list"),
             Route(
                 .delete, "applications/{application}/keys/{key}", "End one key, by its number", .developer,
-                query: [.environment], use: endKey),
+                query: [.environment], use: endKey
+            ).offered(on: .endKey(":key", of: ":application"), by: "app key end"),
         ]
     }
 
     private func applications(_ call: Call) async throws -> OK<List<ApplicationView>> {
         let applications = try await service.applications(of: call.path("tenant"), for: call.account)
         return OK(List(try call.page(of: applications), ApplicationView.init))
+    }
+
+    private func findApplications(_ call: Call) async throws -> OK<List<ApplicationView>> {
+        let (start, count) = try call.page()
+        let page = try await service.applications(
+            matching: call.query(.words), from: start, atMost: count, for: call.account)
+        return OK(List(page, ApplicationView.init))
+    }
+
+    private func activity(_ call: Call) async throws -> OK<ActivityView> {
+        let application = try await service.application(
+            call.path("application"), in: call.query(.environment), for: call.account)
+        let activity = try await service.activity(of: application)
+        return OK(
+            ActivityView(
+                lastUsedAt: activity.lastUsedAt.map(Moment.init), days: activity.days.count,
+                writtenBytes: activity.total.written.byteCount, readBytes: activity.total.read.byteCount))
     }
 
     private func createApplication(_ call: Call, _ new: NewApplication) async throws -> Created<ApplicationKey> {

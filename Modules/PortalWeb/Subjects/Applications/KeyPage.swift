@@ -8,6 +8,10 @@ internal import Transport
 struct KeyView: PageContent {
     static let template = Template("key", PackageResources.key_mustache)
 
+    static let settingNames = [
+        "bootstrap.servers", "security.protocol", "sasl.mechanism", "sasl.username", "sasl.password",
+    ]
+
     struct Setting: Sendable {
         let setting, set: String
     }
@@ -21,17 +25,20 @@ struct KeyView: PageContent {
     let snippets: [Snippets]
     let nextHref: PagePath
     let nextText: String
+    let key: String
+    /// All of `settings`, as a file of properties has them.
+    let properties: String
+    let onwardHref: PagePath?
 }
 
 extension PortalPages {
-    private static let settings = [
-        "bootstrap.servers", "security.protocol", "sasl.mechanism", "sasl.username", "sasl.password",
-    ]
-
     /// The only page that ever shows an application's password.
     ///
-    /// - Parameter awaited: The topic whose first event the page waits for; nil: it waits for none.
-    func keyPage(_ ready: ReadySettings, _ heading: String, awaiting awaited: String? = nil) async throws -> PageAnswer
+    /// - Parameters:
+    ///   - awaited: The topic whose first record the page waits for; nil: it waits for none.
+    ///   - next: The page that sent the user here for an application.
+    func keyPage(_ ready: ReadySettings, _ heading: String, awaiting awaited: String? = nil, next: PagePath? = nil)
+        async throws -> PageAnswer
     {
         let (application, config) = (ready.application, ready.clientConfig)
         let environment = try service.environment(application.environment)
@@ -46,13 +53,18 @@ extension PortalPages {
                 isThere: false, event: "", arrivalHref: href(.arrival(at: awaited), in: environment.name),
                 topicHref: topicHref)
         }
+        let settings = KeyView.settingNames.compactMap { name in
+            config[name].map { KeyView.Setting(setting: name, set: $0) }
+        }
         let view = KeyView(
             heading: heading, application: application.user,
-            settings: Self.settings.compactMap { name in config[name].map { KeyView.Setting(setting: name, set: $0) } },
+            settings: settings,
             registryURL: await environment.registryURL(), trust: client.trust,
             trustHref: "data:application/x-pem-file,\((client.trust ?? "").formEncoded)",
             programFile: ProgramView(ready), snippets: snippets, nextHref: topicHref ?? .newTopic,
-            nextText: topic.map { "Go to \($0)" } ?? "Make a topic for its events")
+            nextText: topic.map { "Go to \($0)" } ?? "Make a topic for its records",
+            key: config["sasl.password"] ?? "",
+            properties: settings.map { "\($0.setting)=\($0.set)" }.joined(separator: "\n"), onwardHref: next)
         return .page(PageView(heading, at: awaited == nil ? .applications : .home, view))
     }
 }

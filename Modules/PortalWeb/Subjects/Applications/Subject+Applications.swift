@@ -7,11 +7,12 @@ extension Subject {
     /// The programs of tenants, and their keys.
     static let applications = Subject(
         routes: \.applicationRoutes,
-        pages: \.applicationPages,
-        contents: [ApplicationsView.self, ApplicationPage.self, KeyView.self, ProgramView.self],
+        pages: { $0.applicationsPages + $0.applicationPages },
+        contents: [KeyView.self, ProgramView.self],
         templates: [Template("snippets", PackageResources.snippets_mustache)] + Snippets.templates,
         provisionedRows: [ClientApplication.self],
-        indexedMembers: ["state", "tenant"])
+        indexedMembers: ["createdBy", "keyedBy", "olderKeyBy", "state", "tenant"],
+        searchedMembers: [ClientApplication.kind: ["name", "tenant"]])
 }
 
 extension PagePath {

@@ -3,7 +3,7 @@
 internal import PortalService
 internal import Tenancy
 
-// From nothing to the first event: a team, a topic and a program's key, in one form.
+// From nothing to the first record: a team, a topic and an application's key, in one form.
 extension PortalPages {
     var homePages: [PageRoute] {
         [
@@ -13,49 +13,59 @@ extension PortalPages {
                 form.summary = StartPlan.nothingYet
                 return .page(PageView(form, at: .home))
             },
-            .post(.start, start),
+            .post(.start) { visit in
+                var topic = TopicPlan(name: visit.values["topic"])
+                topic.description = visit.values["description"]
+                return try await carryOut(StartPlan(visit.values, topic: topic), startForm(visit), visit, at: .home)
+            },
         ]
     }
 
     private func startForm(_ visit: Visit) async throws -> FormView {
         let teams = try await service.tenants(of: visit.account).map(\.name)
         var team = FormField.name("team", "Name of your team", visit.values, help: "For example payments.")
+        var costCentre = try await costCentreField(visit.values["costCentre"])
         if let first = teams.first {
             if team.value.isEmpty { team.value = first }
             team.help = "A new name, or one of yours: \(teams.prefix(5).joined(separator: ", "))."
+            costCentre.help = "For a new team."
         }
         let topic = FormField.name("topic", "Name of the topic", visit.values, help: "For example orders.")
         let application = FormField.name(
-            "application", "Name of the program", visit.values, help: "For example billing.")
+            "application", "Name of the application", visit.values, help: "For example billing.")
         return FormView(
-            heading: "To your first event", intro: "Three names are all it takes.", action: .start,
+            heading: "To your first record", intro: "Three names are all it takes.", action: .start,
             csrf: visit.session.csrfToken,
             groups: [
                 .init(
                     title: "Your team", number: 1,
-                    explanation: "Topics and programs belong to it. Their names begin with its name.", fields: [team]),
+                    explanation: "Topics and applications belong to it. Their names begin with its name.",
+                    fields: [team, costCentre]),
                 .init(
                     title: "What you tell others", number: 2,
-                    explanation: "A topic holds events of one kind, such as every paid order.",
+                    explanation: "A topic holds records of one kind, such as every paid order.",
                     fields: [
                         topic,
                         .text("description", "What is in it?", visit.values, help: "Others find the topic by this."),
                     ]),
                 .init(
-                    title: "The program that writes", number: 3,
+                    title: "The application that writes", number: 3,
                     explanation: "It gets a key of its own, and logs in with that.", fields: [application]),
             ], isLive: true, submit: "Create all three")
     }
 
-    @Sendable private func start(_ visit: Visit) async throws -> PageAnswer {
-        var form = try await startForm(visit)
-        let plan = StartPlan(visit.values)
-        let environment = try service.environment(visit.environment)
+    /// Creates all that the plan has and shows the key, or creates nothing and shows the form with every mistake.
+    func carryOut(_ plan: StartPlan, _ form: FormView, _ visit: Visit, at place: PageView.Place) async throws
+        -> PageAnswer
+    {
+        var form = form
+        let (program, environment) = (try Program(visit.values), try service.environment(visit.environment))
         let outlook = try await service.outlook(of: plan, in: environment.name, for: visit.account)
+        let nameField = plan.topic == nil ? "name" : "application"
         var isClean = outlook.refusals.isEmpty
         // A preview shows no errors for fields that are still empty.
         for (field, refusal) in outlook.refusals where !visit.isPreview || visit.values.filled(field) != nil {
-            form.note(refusal, subject: field)
+            form.note(refusal, subject: field == "application" ? nameField : field)
         }
         if isClean, let topic = outlook.topic {
             for violation in try await environment.violations(of: topic) {
@@ -64,15 +74,18 @@ extension PortalPages {
             }
         }
         form.summary = isClean ? plan.summary : StartPlan.nothingYet
-        guard isClean, !visit.isPreview else { return .page(PageView(form, at: .home)) }
-        return try await submit(form, at: .home, subject: "application") {
-            if outlook.makesTeam { _ = try await service.createTenant(plan.team, by: visit.account) }
-            if outlook.topic != nil {
-                _ = try await service.createTopic(plan.topic, of: plan.team, in: environment.name, by: visit.account)
+        guard isClean, !visit.isPreview else { return .page(PageView(form, at: place)) }
+        return try await submit(form, at: place, subject: nameField) {
+            if outlook.makesTeam {
+                _ = try await service.createTenant(plan.team, costCentre: plan.costCentre, by: visit.account)
+            }
+            if outlook.topic != nil, let topic = plan.topic {
+                _ = try await service.createTopic(topic, of: plan.team, in: environment.name, by: visit.account)
             }
             let settings = try await service.createApplication(
-                plan.application, of: plan.team, in: environment.name, by: visit.account)
-            return try await keyPage(settings, "Ready for your first event", awaiting: plan.topicName)
+                plan.application, of: plan.team, in: environment.name, as: program, by: visit.account)
+            let heading = plan.topic == nil ? "\(settings.application.user) is ready" : "Ready for your first record"
+            return try await keyPage(settings, heading, awaiting: plan.topicName, next: visit.next)
         }
     }
 }
@@ -80,14 +93,14 @@ extension PortalPages {
 extension StartPlan {
     fileprivate static let nothingYet = "Nothing is created before you send this."
 
-    fileprivate init(_ values: FormValues) {
-        var topic = TopicPlan(name: values["topic"])
-        topic.description = values["description"]
-        self.init(team: values["team"], application: values["application"], topic: topic)
+    init(_ values: FormValues, topic: TopicPlan?) {
+        self.init(
+            team: values["team"], costCentre: values["costCentre"],
+            application: values[topic == nil ? "name" : "application"], topic: topic)
     }
 
     fileprivate var summary: String {
-        "Creates the topic \(topicName), and the program \(team).\(application), which may write and read "
-            + "everything that begins with \(team)."
+        "Creates \(topicName.map { "the topic \($0), and " } ?? "")the application \(team).\(application), which may "
+            + "write and read everything that begins with \(team)."
     }
 }

@@ -10,22 +10,27 @@ extension APIServer {
         [
             Route(
                 .post, "tenant-names/check", "What stands against a tenant; nothing is created", .account,
-                use: checkTenant),
+                use: checkTenant
+            ).offered(on: .start, by: "plan"),
             Route(
                 .get, "deleted-tenants", "The deleted tenants that I can bring back", .account, query: .paging,
-                use: deletedTenants),
-            Route(.get, "deleted-tenants/{name}", "One deleted tenant", .platformAdmin, use: deletedTenant),
+                use: deletedTenants
+            ).offered(on: .teams, by: "tenant deleted"),
+            Route(.get, "deleted-tenants/{name}", "One deleted tenant", .platformAdmin, use: deletedTenant).offered(
+                on: .teams, by: "tenant free"),
             Route(
                 .delete, "deleted-tenants/{name}", "Delete a deleted tenant's groups and schemas, and free its name",
-                .platformAdmin, use: freeName),
+                .platformAdmin, use: freeName
+            ).offered(on: .freeName(":team"), by: "tenant free"),
             Route(
                 .get, "tenants/{tenant}/access-rules", "Compare the cluster's rules for a tenant's applications",
                 .viewer, query: [.environment]
-            ) { try await accessRules($0, repairs: false) },
+            ) { try await accessRules($0, repairs: false) }.offered(on: AdminTab.accessRules.path, by: "tenant rules"),
             Route(
                 .post, "tenants/{tenant}/access-rules/repair", "Repair the cluster's rules for a tenant's applications",
                 .developer, query: [.environment]
-            ) { try await accessRules($0, repairs: true) },
+            ) { try await accessRules($0, repairs: true) }.offered(
+                on: PagePath("admin", "access-rules", ":team", "repair"), by: "tenant rules"),
         ]
     }
 

@@ -6,12 +6,14 @@ internal import Tenancy
 extension Subject {
     /// Tenants, which the pages call teams, with their members and quotas.
     static let tenants = Subject(
-        routes: { $0.tenantRoutes + $0.ownershipRoutes },
-        pages: \.teamPages,
-        contents: [TeamsView.self, TeamView.self],
+        routes: { $0.tenantRoutes + $0.joiningRoutes + $0.costCentreRoutes + $0.ownershipRoutes },
+        pages: { $0.teamsPages + $0.teamPages + $0.costCentrePages },
+        contents: [MembersView.self],
+        styles: [PackageResources.teams_css],
         jobs: [.quotas],
         provisionedRows: [ClusterQuota.self],
-        indexedMembers: ["account", "state", "tenant"])
+        indexedMembers: ["account", "state", "tenant"],
+        searchedMembers: [Tenant.kind: ["name", "contact"]])
 }
 
 extension PagePath {
@@ -23,6 +25,11 @@ extension PagePath {
     static func reviveTeam(_ team: String) -> PagePath { PagePath("teams", team, "revive") }
     static func freeName(_ team: String) -> PagePath { PagePath("teams", team, "free") }
     static func members(of team: String) -> PagePath { PagePath("teams", team, "members") }
+    static func removeMember(of team: String) -> PagePath { PagePath("teams", team, "members", "remove") }
+    static func join(_ team: String) -> PagePath { PagePath("teams", team, "join") }
+    static func endJoinRequest(to team: String) -> PagePath { PagePath("teams", team, "join", "end") }
+    static let costCentres = PagePath("admin", "cost-centres")
+    static let removeCostCentre = PagePath("admin", "cost-centres", "remove")
     static func webhooks(of team: String) -> PagePath { PagePath("teams", team, "webhooks") }
     static func removeWebhook(of team: String, _ webhook: String) -> PagePath {
         PagePath("teams", team, "webhooks", webhook, "remove")

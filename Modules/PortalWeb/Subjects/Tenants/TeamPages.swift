@@ -1,239 +1,185 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-struct TeamsView: PageContent {
-    static let template = Template("teams", PackageResources.teams_mustache)
-
-    let teams: [HomeView.Team]
-    let newHref = PagePath.newTeam
-    /// What the account can do about deleted teams.
-    var actions: [ActionView] = []
-    var problem: String?
-}
-
-struct TeamView: PageContent {
-    static let template = Template("team", PackageResources.team_mustache)
-
-    struct Person: Sendable {
-        let email, role: String
-        let isRemovable: Bool
-        /// Says that the address is invited or not proved, or who is in a group.
-        var mark: String?
-        /// Where an administrator gets a link that proves the address; nil if none is needed.
-        var linkHref: PagePath?
-    }
-
-    struct Hook: Sendable {
-        let url: String
-        let hookHref: PagePath
-    }
-
-    struct Webhooks: Sendable {
-        /// The signing secret of the webhook that was just created.
-        let fresh: String?
-        let hooks: [Hook]
-        let newHook: FormField
-    }
-
-    let csrf, team, about: String
-    let topicsHref, costsHref, membersHref, webhooksHref: PagePath
-    let members: [Person]
-    /// Empty if the account may not add members.
-    var invitation: [FormField] = []
-    var webhooks: Webhooks?
-    var actions: [ActionView] = []
-    var problem: String?
-}
-
+// One team: its members, its settings, and what others see of it.
 extension PortalPages {
     var teamPages: [PageRoute] {
         [
-            .get(.teams) { try await showTeams($0) },
-            .post(.reviveTeam(":team")) { visit in
-                .seeOther(.team(try await service.createTenant(try visit.part("team"), by: visit.account).name))
-            },
-            .post(.freeName(":team")) { visit in
-                do {
-                    try await service.freeName(try visit.part("team"), by: visit.account)
-                    return .seeOther(.teams, .saved)
-                } catch TenancyRefusal.conflict(let message) {
-                    return try await showTeams(visit, problem: Words.sentence(message))
-                }
-            },
-            .get(.newTeam) { .page(PageView(newTeamForm($0), at: .teams)) },
-            .post(.newTeam) { visit in
-                try await submit(newTeamForm(visit), at: .teams) {
-                    let team = try await service.createTenant(
-                        visit.values["name"], costCentre: visit.values["costCentre"], contact: visit.values["contact"],
-                        by: visit.account)
-                    return .seeOther(.team(team.name))
-                }
-            },
-            .get(.team(":team")) { try await showTeam($0) },
+            .get(.team(":team"), showTeam),
+            .get(.editTeam(":team")) { try await showSettings($0) },
             .post(.editTeam(":team")) { visit in
-                try await changeTeam(visit) { team in
-                    _ = try await service.updateTenant(
-                        team, costCentre: visit.values["costCentre"], contact: visit.values["contact"],
-                        by: visit.account)
-                    return .seeOther(.team(team), .saved)
-                }
+                let team = try await service.updateTenant(
+                    visit.part("team"), costCentre: visit.values["costCentre"], contact: visit.values["contact"],
+                    by: visit.account)
+                return .seeOther(.team(team.name), .saved)
             },
             .post(.deleteTeam(":team")) { visit in
-                try await changeTeam(visit) { team in
-                    try await service.deleteTenant(team, by: visit.account)
-                    return .seeOther(.teams, .deleted)
-                }
+                try visit.requireConfirmation(of: visit.part("team"))
+                try await service.deleteTenant(visit.part("team"), by: visit.account)
+                return .seeOther(.teams, .deleted)
             },
-            .post(.members(of: ":team")) { visit in
-                try await changeTeam(visit) { team in
-                    let role = TenantRole(rawValue: visit.values["role"])
-                    try await service.setRole(role, of: visit.values["email"], in: team, by: visit.account)
-                    return .seeOther(.team(team), role == nil ? .removed : .saved)
-                }
+            .post(.members(of: ":team"), setRole),
+            .post(.removeMember(of: ":team")) { visit in
+                let team = try visit.part("team")
+                try await service.setRole(nil, of: visit.values["member"], in: team, by: visit.account)
+                return .seeOther(.team(team), .removed)
             },
-            .post(.webhooks(of: ":team")) { visit in
-                try await changeTeam(visit) { team in
-                    let webhook = try await service.addWebhook(visit.values["url"], of: team, by: visit.account)
-                    return try await showTeam(visit, freshSecret: webhook.secret)
-                }
+            .post(.join(":team")) { visit in
+                let request = try await service.askToJoin(
+                    visit.part("team"), note: visit.values["note"], by: visit.account)
+                return .seeOther(.team(request.tenant))
             },
-            .post(.removeWebhook(of: ":team", ":webhook")) { visit in
-                try await service.removeWebhook(try visit.part("webhook"), by: visit.account)
-                return .seeOther(.team(try visit.part("team")), .removed)
+            .post(.endJoinRequest(to: ":team")) { visit in
+                let team = try visit.part("team")
+                try await service.deleteJoinRequest(of: visit.values["member"], to: team, by: visit.account)
+                return .seeOther(.team(team), .removed)
             },
         ]
     }
 
-    private func showTeams(_ visit: Visit, problem: String? = nil) async throws -> PageAnswer {
-        let members = try await service.overview(for: visit.account).memberships
-        var view = TeamsView(teams: members.map { .init(team: $0.tenant, summary: $0.role.summary) }, problem: problem)
-        for name in try await service.deletedTenants(for: visit.account).map(\.id) {
-            view.actions.append(
-                ActionView(
-                    csrf: visit.session.csrfToken, does: "Bring \(name) back",
-                    consequence: "It has its quota, plan and bill again, and you are its only member.",
-                    button: "Bring \(name) back", href: .reviveTeam(name)))
-            guard visit.account.isPlatformAdmin else { continue }
-            view.actions.append(
-                ActionView(
-                    csrf: visit.session.csrfToken, does: "Free the name \(name)",
-                    consequence: "Its groups and schemas are deleted, and anybody can make a team of this name.",
-                    button: "Free \(name)", href: .freeName(name), isDanger: true))
-        }
-        return .page(PageView("Teams", at: .teams, view))
-    }
-
-    private func changeTeam(
-        _ visit: Visit, _ change: (String) async throws -> PageAnswer
-    ) async throws -> PageAnswer {
-        do {
-            return try await change(try visit.part("team"))
-        } catch let refusal as TenancyRefusal {
-            return try await showTeam(visit, refusal: refusal)
-        }
-    }
-
-    private func newTeamForm(_ visit: Visit) -> FormView {
-        FormView(
-            heading: "New team", intro: "Topics and programs belong to it, and their names begin with its name.",
-            action: .newTeam, csrf: visit.session.csrfToken,
-            groups: [
-                .init(fields: [
-                    .name("name", "Name", visit.values, help: "For example payments. It cannot be changed later."),
-                    Self.contactField(visit.values), Self.costCentreField(visit.values),
-                ])
-            ], submit: "Make the team", cancelHref: .teams)
-    }
-
-    private func showTeam(
-        _ visit: Visit, freshSecret: String? = nil, refusal: TenancyRefusal? = nil
-    ) async throws -> PageAnswer {
-        let team = try await service.tenant(try visit.part("team"), for: visit.account)
-        let members = try await service.members(of: team.name, for: visit.account)
-        let role = try await service.role(of: visit.account, in: team.name)
-        let about = [
-            team.contact.isEmpty ? nil : "Others ask in \(team.contact).",
-            team.costCentre.isEmpty ? nil : "Cost centre \(team.costCentre).",
-        ].compactMap { $0 }.joined(separator: " ")
-        var view = TeamView(
-            csrf: visit.session.csrfToken, team: team.name, about: about, topicsHref: .topics.with("team", team.name),
-            costsHref: .costs(of: team.name), membersHref: .members(of: team.name),
-            webhooksHref: .webhooks(of: team.name),
-            members: members.map {
-                TeamView.Person(
-                    email: $0.name, role: $0.role.name,
-                    isRemovable: role == .admin && $0.name != visit.account.email, mark: $0.mark,
-                    linkHref: role == .admin && [.invited, .unproved].contains($0.standing)
-                        && $0.name != visit.account.email ? .invitationLink(team.name) : nil)
-            })
-        if role == .admin {
-            var email = FormField.name(
-                "email", "Email of a colleague", visit.values,
-                help: "Or group:NAME. An address without an account gets the role once it is proved.")
-            email.autocomplete = "email"
-            view.invitation = [
-                email,
-                .choice("role", "Role", "developer", TenantRole.allCases.reversed().map { ($0.rawValue, $0.meaning) }),
-            ]
-            var url = FormField.text("url", "Address", visit.values, help: "https://…", isOptional: false)
-            url.input = "url"
-            view.webhooks = TeamView.Webhooks(
-                fresh: freshSecret,
-                hooks: try await service.webhooks(of: team.name, for: visit.account).map {
-                    TeamView.Hook(url: $0.url, hookHref: .removeWebhook(of: team.name, $0.id))
-                }, newHook: url)
-        }
-        if role == .admin { view.actions = actions(on: team, csrf: view.csrf) }
-        view.problem = refusal.flatMap { Problem($0) }.map { Words.sentence($0.details.detail) }
-        return .page(PageView(team.name, at: .teams, view))
-    }
-
-    private func actions(on team: Tenant, csrf: String) -> [ActionView] {
-        var (contact, costCentre) = (Self.contactField(FormValues("")), Self.costCentreField(FormValues("")))
-        (contact.value, costCentre.value) = (team.contact, team.costCentre)
-        return [
-            ActionView(
-                csrf: csrf, does: "Say where others ask you", consequence: "It stands on the pages of your topics.",
-                button: "Save", href: .editTeam(team.name), fields: [contact, costCentre]),
-            ActionView(
-                csrf: csrf, does: "Delete the team",
-                consequence:
-                    "It has to be without topics and applications. It keeps its name, and you can bring it back.",
-                button: "Delete \(team.name)", href: .deleteTeam(team.name), isDanger: true),
+    /// The top of each page of a team. Only its administrators have more than one.
+    func teamHead(_ team: String, _ visit: Visit) async throws -> PageHead {
+        let tabs: [(String, PagePath)] = [
+            ("Overview", .team(team)), ("Webhooks", .webhooks(of: team)), ("Settings", .editTeam(team)),
         ]
+        let current = tabs.last { "\(visit.path)".hasPrefix("\($0.1)") }?.0
+        let isAdmin = try await service.role(of: visit.account, in: team) == .admin
+        return PageHead(
+            heading: team,
+            buttons: [PageLink("Its topics", .topics.with("team", team)), PageLink("Its costs", .costs(of: team))],
+            tabs: isAdmin ? tabs.map { PageLink($0, $1, isCurrent: $0 == current) } : [])
     }
 
-    private static func contactField(_ values: FormValues) -> FormField {
-        .text("contact", "Where do others ask you?", values, help: "For example #payments.")
-    }
-
-    private static func costCentreField(_ values: FormValues) -> FormField {
-        .text("costCentre", "Cost centre", values)
-    }
-}
-
-extension RosterEntry {
-    fileprivate var mark: String? {
-        switch standing {
-        case .proved: nil
-        case .unproved: "address not proved"
-        case .invited: "invited"
-        case .group: accounts.isEmpty ? "group" : "group: \(accounts.joined(separator: ", "))"
+    @Sendable private func setRole(_ visit: Visit) async throws -> PageAnswer {
+        let team = try visit.part("team")
+        guard let role = TenantRole(rawValue: visit.values["role"]) else {
+            throw TenancyRefusal.invalid(field: "role", "has to be one of the list", validValue: "")
         }
+        let member = visit.values.filled("member") ?? visit.values["email"]
+        try await service.setRole(role, of: member, in: team, by: visit.account)
+        return .seeOther(visit.next ?? .team(team), .saved)
     }
-}
 
-extension TenantRole {
-    var name: String { self == .admin ? "administrator" : rawValue }
-
-    fileprivate var meaning: String {
-        switch self {
-        case .viewer: "Viewer: looks"
-        case .developer: "Developer: makes topics and keys"
-        case .admin: "Administrator: decides and names members"
+    @Sendable private func showTeam(_ visit: Visit) async throws -> PageAnswer {
+        let profile = try await service.profile(ofTenant: visit.part("team"), for: visit.account)
+        let team = profile.name
+        guard let role = try await service.role(of: visit.account, in: team) else {
+            return try await showToOutsider(profile, visit)
         }
+        let applications: [[TableView.Cell]] = try await service.applications(of: team, for: visit.account).map {
+            let target = href(.application($0.user), in: $0.environment)
+            return [.init($0.user, href: target, tags: environmentTags($0.environment)), .init($0.program.title)]
+        }
+        let owned = Panel(
+            "Applications", TableView(["Application", "Kind"], rows: applications), empty: "It has none yet.",
+            link: role >= .developer ? PageLink("New application", PagePath.newApplication.with("team", team)) : nil)
+        let about = Panel(
+            "About the team", link: role == .admin ? PageLink("Change contact or cost centre", .editTeam(team)) : nil,
+            [Properties(try await facts(of: profile) + [("Your role", .init(role.name))])])
+        let people = [
+            role == .admin ? try await joinRequests(to: team, visit) : nil,
+            try await members(of: team, isEditable: role == .admin, visit),
+        ]
+        let parts = Stack([Stack(people), Stack([about, owned])], as: .two)
+        let mailed = visit.values.filled("mailed").map { _ in Callout("The invitation is on its way.", .good) }
+        return .page(PageView(try await teamHead(team, visit), at: .teams, [mailed, parts]))
+    }
+
+    private func facts(of team: TenantProfile) async throws -> [(String, TableView.Cell)] {
+        var facts = [("Contact", TableView.Cell(team.contact.isEmpty ? "none named" : team.contact))]
+        if let code = team.costCentre {
+            let name = try await service.costCentre(code)?.name
+            facts.append(("Cost centre", code.isEmpty ? .init("none named", isWarning: true) : .init(code, note: name)))
+        }
+        return facts
+    }
+
+    private func members(of team: String, isEditable: Bool, _ visit: Visit) async throws -> Panel {
+        let csrf = visit.session.csrfToken
+        let people = try await service.members(of: team, for: visit.account).map { entry in
+            var person = MembersView.Person(
+                email: entry.name, role: entry.role.name, marks: entry.marks,
+                remark: entry.accounts.isEmpty ? nil : entry.accounts.joined(separator: ", "))
+            guard isEditable, !visit.account.has(entry.name) else { return person }
+            func button(_ label: String, _ href: PagePath) -> PostButton {
+                PostButton(csrf: csrf, label: label, href: href, subject: entry.name, style: "link")
+            }
+            person.roles = entry.role.options
+            if [.invited, .unproved].contains(entry.standing), !entry.isDisabled {
+                person.buttons = [button("Make an invitation link", .invitationLink(team).with("email", entry.name))]
+                if service.messenger.sendsMail {
+                    person.buttons.insert(
+                        button("Mail the invitation", .invitationMail(team).with("email", entry.name)), at: 0)
+                }
+            }
+            person.buttons.append(button("Remove", .removeMember(of: team).with("member", entry.name)))
+            return person
+        }
+        var email = FormField.name(
+            "email", "Email of a colleague", FormValues(""),
+            help: "Or group:NAME. An address without an account is invited.")
+        email.autocomplete = "email"
+        let roles = FormField.choice("role", "Role", "developer", TenantRole.allCases.map { ($0.rawValue, $0.meaning) })
+        let form = LineForm(csrf: csrf, href: .members(of: team), fields: [email, roles], button: "Add")
+        let table = MembersView(csrf: csrf, membersHref: .members(of: team), people: people)
+        return Panel("Members", [table, isEditable ? form : nil])
+    }
+
+    private func joinRequests(to team: String, _ visit: Visit) async throws -> Panel? {
+        let csrf = visit.session.csrfToken
+        let people = try await service.joinRequests(to: team, for: visit.account).map { request in
+            let decline = PostButton(
+                csrf: csrf, label: "Decline", href: .endJoinRequest(to: team).with("member", request.account),
+                subject: request.account, style: "link")
+            return MembersView.Person(
+                email: request.account, role: "", marks: request.isProved ? [] : [Tag("address not proved", .warning)],
+                remark: "Asked \(TimeText(request.createdAt).ago). \(request.note)",
+                roles: TenantRole.developer.options,
+                change: "Admit", buttons: [decline])
+        }
+        guard !people.isEmpty else { return nil }
+        return Panel(
+            "Asking to join", text: "Every member can read the team’s records, so make sure who is asking.",
+            [MembersView(csrf: csrf, membersHref: .members(of: team), people: people)])
+    }
+
+    private func showToOutsider(_ team: TenantProfile, _ visit: Visit) async throws -> PageAnswer {
+        let csrf = visit.session.csrfToken
+        let joining: Panel
+        if let request = team.request {
+            let withdrawal = PagePath.endJoinRequest(to: team.name).with("member", request.account)
+            joining = Panel(
+                "You have asked to join",
+                text: "That was \(TimeText(request.createdAt).ago). Its administrators decide.",
+                [PostButton(csrf: csrf, label: "Withdraw the request", href: withdrawal)])
+        } else {
+            let note = FormField.text("note", "A word to its administrators", FormValues(""))
+            joining = Panel(
+                "Is this your team?",
+                text: "To read one of its topics you need not join: ask for access on the topic’s page.",
+                [LineForm(csrf: csrf, href: .join(team.name), fields: [note], button: "Ask to join")])
+        }
+        var head = PageHead(heading: team.name, buttons: [PageLink("Its topics", .topics.with("team", team.name))])
+        if visit.account.seesAllCosts { head.buttons.append(PageLink("Its costs", .costs(of: team.name))) }
+        let about = Properties(try await facts(of: team) + [("Administrators", team.administratorsCell)])
+        return .page(PageView(head, at: .teams, [Stack([Panel("About the team", [about]), joining], as: .columns)]))
+    }
+
+    private func showSettings(_ visit: Visit) async throws -> PageAnswer {
+        let team = try await service.tenant(visit.part("team"), for: visit.account, as: .admin)
+        let csrf = visit.session.csrfToken
+        let fields = [FormField.contact(team.contact), try await costCentreField(team.costCentre)]
+        let form = FormView(
+            heading: "", action: .editTeam(team.name), csrf: csrf, groups: [.init(fields: fields)], submit: "Save",
+            isPart: true)
+        let deletion = ActionView(
+            csrf: csrf, does: "Delete the team",
+            consequence: "It has to be without topics and applications. It keeps its name, and you can bring it back.",
+            button: "Delete \(team.name)", href: .deleteTeam(team.name), isDanger: true,
+            fields: [.confirmation(of: team.name)])
+        let rare = Panel("When the team ends", [deletion])
+        return .page(PageView(try await teamHead(team.name, visit), at: .teams, [Stack([form, rare], as: .two)]))
     }
 }

@@ -1,30 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
-extension TeamsView {
-    static let examples = [
-        TeamsView(
-            teams: [HomeView.Team(team: "payments", summary: "You may look")], actions: [.example],
-            problem: "The group is in use."),
-        TeamsView(
-            teams: []),
-    ]
-}
+internal import Tenancy
 
-extension TeamView {
+extension MembersView {
     static let examples = [
-        TeamView(
-            csrf: "CSRF", team: "payments", about: "Cost centre 4711.", topicsHref: .topics.with("team", "payments"),
-            costsHref: .costs(of: "payments"), membersHref: .members(of: "payments"),
-            webhooksHref: .webhooks(of: "payments"),
-            members: [
+        MembersView(
+            csrf: "CSRF", membersHref: .members(of: "payments"),
+            people: [
+                Person(email: "group:payments", role: "viewer", marks: [Tag("group")], remark: "ann@example.com"),
                 Person(
-                    email: "bob@example.com", role: "developer", isRemovable: true, mark: "invited",
-                    linkHref: .invitationLink("payments"))
-            ],
-            invitation: [.example],
-            webhooks: Webhooks(
-                fresh: "whsec_x7Kq",
-                hooks: [Hook(url: "https://example.com/hooks", hookHref: .removeWebhook(of: "payments", "fJ2b"))],
-                newHook: .example), actions: [.example], problem: "The team needs an administrator.")
+                    email: "bob@example.com", role: "developer", marks: [], roles: TenantRole.developer.options,
+                    buttons: [PostButton(csrf: "CSRF", label: "Remove", href: .removeMember(of: "payments"))]),
+            ])
     ]
 }

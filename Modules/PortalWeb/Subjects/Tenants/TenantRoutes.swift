@@ -8,24 +8,35 @@ internal import Tenancy
 extension APIServer {
     var tenantRoutes: [Route] {
         [
-            Route(.post, "tenants", "Make a tenant, and be its administrator", .account, use: createTenant),
-            Route(.get, "tenants", "The tenants that I belong to", .account, query: .paging, use: tenants),
-            Route(.get, "tenants/{tenant}", "One tenant", .viewer, use: tenant),
+            Route(.post, "tenants", "Make a tenant, and be its administrator", .account, use: createTenant).offered(
+                on: .newTeam, .reviveTeam(":team"), .start, by: "tenant create"),
+            Route(.get, "tenants", "The tenants that I belong to", .account, query: .paging, use: tenants).offered(
+                on: .teams, by: "tenant list"),
+            Route(.get, "tenants/{tenant}", "One tenant", .viewer, use: tenant).offered(
+                on: .team(":team"), by: "tenant describe"),
             Route(
                 .patch, "tenants/{tenant}", "Change what people know of a tenant", .admin, isVersioned: true,
-                use: editTenant),
+                use: editTenant
+            ).offered(on: .editTeam(":team"), by: "tenant alter"),
             Route(
                 .delete, "tenants/{tenant}", "Delete a tenant that owns nothing", .admin, isVersioned: true,
-                use: deleteTenant),
-            Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota),
-            Route(.get, "default-quota", "The quota that new tenants begin with", .account, use: defaultQuota),
+                use: deleteTenant
+            ).offered(on: .deleteTeam(":team"), by: "tenant delete"),
+            Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota)
+                .offered(on: PagePath("admin", "teams", ":team", "quota"), by: "tenant quota"),
+            Route(.get, "default-quota", "The quota that new tenants begin with", .account, use: defaultQuota).offered(
+                on: AdminTab.teams.path, by: "tenant default-quota"),
             Route(
                 .put, "default-quota", "Replace the quota that new tenants begin with", .platformAdmin,
-                use: setDefaultQuota),
-            Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members),
-            Route(.put, "tenants/{tenant}/members/{account}", "Give somebody a role", .admin, use: setRole),
+                use: setDefaultQuota
+            ).offered(on: PagePath("admin", "default-quota"), by: "tenant default-quota"),
+            Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members)
+                .offered(on: .team(":team"), by: "tenant members"),
+            Route(.put, "tenants/{tenant}/members/{account}", "Give somebody a role", .admin, use: setRole).offered(
+                on: .members(of: ":team"), by: "tenant members"),
             Route(
-                .delete, "tenants/{tenant}/members/{account}", "Take somebody's role away", .admin, use: removeMember),
+                .delete, "tenants/{tenant}/members/{account}", "Take somebody's role away", .admin, use: removeMember
+            ).offered(on: .removeMember(of: ":team"), by: "tenant members"),
         ]
     }
 
@@ -105,7 +116,7 @@ extension MemberView {
     fileprivate init(_ entry: RosterEntry) {
         self.init(
             email: entry.name, role: entry.role, standing: entry.standing,
-            accounts: entry.standing == .group ? entry.accounts : nil)
+            accounts: entry.standing == .group ? entry.accounts : nil, isDisabled: entry.isDisabled ? true : nil)
     }
 }
 

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Foundation
+import PortalAPI
+import Text
+
+struct ApplicationActivityCommand: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "activity", abstract: "Shows when an application was last used, and its traffic.",
+        discussion: """
+            EXAMPLES:
+              myelin app activity payments.billing
+            """)
+
+    @OptionGroup var application: ApplicationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let activity: ActivityView = try await portal.call(
+            PortalCall(.get, "applications", application.name, "activity", query: application.environment.query))
+        let use = activity.lastUsedAt.map { "last used at \($0.text)" } ?? "never used"
+        let traffic =
+            "wrote \(activity.writtenBytes) bytes and read \(activity.readBytes) bytes in \(activity.days) days"
+        try context.show(
+            Sentence("\(use); \(traffic)", try JSONValue(parsing: activity.json())), as: outputOptions.output)
+    }
+}

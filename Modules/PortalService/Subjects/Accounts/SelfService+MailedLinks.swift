@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+package import Tenancy
+
+/// The pages to which mailed links lead. Each takes the parameter `code`.
+package enum LinkTarget: String, Sendable {
+    case password, invitation
+    case proof = "address"
+}
+
+extension SelfService {
+    /// Has a password link mailed if the address has an account. The caller learns nothing about that.
+    ///
+    /// - Parameter host: Numeric address of the client.
+    package func requestPasswordLink(for email: String, from host: String) throws {
+        let email = try Account.validID(of: email)
+        try allowMail(.password, to: email, from: host)
+        try linkMailing.noteForgottenPassword(of: email)
+    }
+
+    package func mailInvitation(for email: String, to tenant: String, by admin: Account) async throws {
+        _ = try await self.tenant(tenant, for: admin, as: .admin)
+        try allowMail(.invitation, to: Account.id(of: email), from: admin.email)
+        let link = try await makeInvitationLink(for: email, to: tenant, by: admin)
+        try await mail(
+            link, .invitation, subject: "Join the team \(tenant) in Myelin",
+            lead: "\(admin.email) invites you to the team \(tenant). Open this link within seven days to join it:",
+            remark: "If you have no account yet, you make one with this address on the way.")
+    }
+
+    package func mailProofLink(to account: Account) async throws {
+        try allowMail(.proof, to: account.email, from: account.email)
+        let link = try await makeLink { try $0.makeProofLink(code: $1, for: account) }
+        try await mail(
+            link, .proof, subject: "Confirm your address in Myelin",
+            lead: "Open this link within seven days to confirm that this address is yours:",
+            remark: "If you have made no account, ignore this mail, and do not pass it on.")
+    }
+
+    package func proveAddress(code: String, of account: Account) async throws -> Account {
+        try await store.change { [signInRules] in try $0.proveAddress(code: code, of: account, by: signInRules) }
+    }
+
+    fileprivate func mailPasswordLink(to email: String) async throws {
+        let code = FreshLink.newCode()
+        guard let link = try await store.change({ try $0.makeMailedPasswordLink(code: code, for: email) }) else {
+            return
+        }
+        try await mail(
+            FreshLink(link, code: code), .password, subject: "A new password for Myelin",
+            lead: "Open this link within a day to set a new password:",
+            remark: "If you have not asked for it, ignore this mail. Your password stays as it is.")
+    }
+
+    /// Counts a mail against the limits of its sender and its recipient, whether the recipient has an account or not.
+    private func allowMail(_ target: LinkTarget, to email: String, from sender: String) throws {
+        guard messenger.sendsMail else {
+            throw TenancyRefusal.conflict("this portal sends no mail: an administrator can make a link and pass it on")
+        }
+        try linkMailing.senders.use(sender, at: .now)
+        try linkMailing.recipients.use("\(target) \(email)", at: .now)
+    }
+
+    private func mail(_ link: FreshLink, _ target: LinkTarget, subject: String, lead: String, remark: String)
+        async throws
+    {
+        let url = "\(messenger.portal)/\(target.rawValue)?code=\(link.code)"
+        do {
+            try await messenger.mail(to: link.email, subject: subject, text: "\(lead)\n\n\(url)\n\n\(remark)\n")
+        } catch let error where !(error is CancellationError) {
+            throw TenancyRefusal.conflict("the mail to \(link.email) could not be sent: \(error)")
+        }
+    }
+}
+
+extension Job {
+    /// Mails the password links that visitors of this portal have asked for.
+    package static let passwordLinks = Job.repeating("password links", seconds: 1) { worker in
+        while let email = worker.service.linkMailing.nextForgottenPassword() {
+            try await worker.service.mailPasswordLink(to: email)
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tenancy
+
+// What an account has, for its holder's page and for that of the platform's administrators.
+extension Account {
+    var tags: [Tag] {
+        let all: [(Bool, Tag)] = [
+            (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator", .good)),
+            (isCostViewer == true, Tag("cost viewer", .good)), (identity != nil, Tag("company sign-in")),
+            (provedAt == nil, Tag("address not proved")),
+        ]
+        return all.filter(\.0).map(\.1)
+    }
+}
+
+extension Holdings {
+    var teamsTable: TableView? {
+        let rows: [[TableView.Cell]] = seats.map { seat in
+            let member = seat.member
+            return [
+                .init(member.tenant, href: .team(member.tenant)),
+                .init(
+                    member.role.name, note: member.byGroup.map { "through the group \($0.group)" },
+                    tags: seat.isLastAdministrator ? [Tag("the only one", .warning)] : []),
+            ]
+        }
+        return TableView(columns: [.text("Team"), .text("Role")], rows: rows)
+    }
+
+    func tokensTable(csrf: String, revokingAt href: (String) -> PagePath) -> TableView? {
+        let rows: [[TableView.Cell]] = tokens.sorted { $0.createdAt > $1.createdAt }.map { token in
+            let label = token.label.isEmpty ? "without a name" : token.label
+            let revoke = PostButton(csrf: csrf, label: "Revoke", href: href(token.id), subject: label, style: "link")
+            return [
+                .init(
+                    label, note: "made \(TimeText(token.createdAt).ago)",
+                    tags: token.isReadOnly == true ? [Tag("read-only")] : []),
+                .init(token.lastUsedAt.map { TimeText($0).ago } ?? "none seen"),
+                .init(token.expiresAt.map(Words.date) ?? "never"), .init("", button: revoke),
+            ]
+        }
+        return TableView(columns: [.text("Token"), .text("Last use"), .text("Expires"), .figure("Action")], rows: rows)
+    }
+
+    func deletion(csrf: String, href: PagePath) -> ActionView {
+        ActionView(
+            csrf: csrf, does: "Delete the account",
+            consequence: "Its tokens, roles and invitations end for good. What it made stays with its teams.",
+            button: "Delete it", href: href, isDanger: true,
+            affected: orphanedTenants.map { "\($0) needs another administrator first." },
+            fields: [.confirmation(of: account.email)])
+    }
+}
+
+extension Panel {
+    /// A section with a table, or with the sentence `empty` if there is none.
+    init(_ title: String, text: String? = nil, _ table: TableView?, empty: String, link: PageLink? = nil) {
+        self.init(title: title, text: table == nil ? empty : text, table: table, link: link)
+    }
+}

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+// One-time links: for a forgotten password, an invitation, and the proof of an address.
+extension APIServer {
+    var linkRoutes: [Route] {
+        [
+            Route(
+                .post, "accounts/{account}/password-link", "Make a link that sets a forgotten password, once",
+                .platformAdmin, use: makePasswordLink
+            ).offered(on: .passwordLink(of: ":account"), by: "portal password-link"),
+            Route(
+                .post, "forgotten-passwords", "Have such a link mailed, if the address has an account", .anybody,
+                use: requestPasswordLink
+            )
+            .offered(on: .forgottenPassword, by: "portal forgot-password"),
+            Route(
+                .post, "password-resets", "Set a password with the code of such a link; ends the account's sessions",
+                .anybody, use: resetPassword
+            ).offered(on: .resetPassword, by: "portal reset-password"),
+            Route(
+                .post, "tenants/{tenant}/members/{account}/invitation",
+                "Make a link by which a member proves the address to this tenant, once", .admin, use: makeInvitationLink
+            ).offered(on: .invitationLink(":team"), by: "portal invite"),
+            Route(
+                .post, "tenants/{tenant}/members/{account}/invitation/mail", "Mail such a link to the member", .admin,
+                use: mailInvitation
+            )
+            .offered(on: .invitationMail(":team"), by: "portal invite"),
+            Route(.post, "me/memberships", "Accept an invitation with the code of its link", .account, use: accept)
+                .offered(on: .invitation, by: "portal accept"),
+            Route(.post, "me/proof/mail", "Mail me a link that proves my address", .account, use: mailProofLink)
+                .offered(on: .proofMail, by: "portal prove"),
+            Route(.post, "me/proof", "Prove my address with the code of such a link", .account, use: prove)
+                .offered(on: .proof, by: "portal prove"),
+        ]
+    }
+
+    private func makePasswordLink(_ call: Call) async throws -> Created<NewLink> {
+        let link = try await service.makePasswordLink(for: call.path("account"), by: call.account)
+        return Created(NewLink(link, to: .resetPassword, at: call.origin))
+    }
+
+    private func resetPassword(_ call: Call, _ reset: PasswordReset) async throws -> Done {
+        _ = try await service.resetPassword(code: reset.code, to: reset.newPassword)
+        return Done()
+    }
+
+    private func makeInvitationLink(_ call: Call) async throws -> Created<NewLink> {
+        let link = try await service.makeInvitationLink(
+            for: call.path("account"), to: call.path("tenant"), by: call.account)
+        return Created(NewLink(link, to: .invitation, at: call.origin))
+    }
+
+    private func accept(_ call: Call, _ link: InvitationCode) async throws -> Created<Membership> {
+        let invitation = try await call.service.acceptInvitation(code: link.code, by: call.account)
+        return Created(Membership(tenant: invitation.tenant, role: invitation.role))
+    }
+
+    private func requestPasswordLink(_ call: Call, _ forgotten: ForgottenPassword) throws -> Done {
+        try service.requestPasswordLink(for: forgotten.email, from: call.host)
+        return Done()
+    }
+
+    private func mailInvitation(_ call: Call) async throws -> Done {
+        try await service.mailInvitation(for: call.path("account"), to: call.path("tenant"), by: call.account)
+        return Done()
+    }
+
+    private func mailProofLink(_ call: Call) async throws -> Done {
+        try await service.mailProofLink(to: call.account)
+        return Done()
+    }
+
+    private func prove(_ call: Call, _ link: InvitationCode) async throws -> Done {
+        _ = try await service.proveAddress(code: link.code, of: call.account)
+        return Done()
+    }
+}
+
+extension NewLink {
+    init(_ link: FreshLink, to page: PagePath, at origin: String) {
+        self.init(url: "\(origin)\(page.with("code", link.code))", code: link.code, expires: Moment(link.expiresAt))
+    }
+}

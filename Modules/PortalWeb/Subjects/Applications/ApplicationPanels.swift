@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metering
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+internal import Usage
+
+// The sections of an application's page.
+extension PortalPages {
+    func connectionPanel(of application: ClientApplication) async throws -> Panel {
+        let config: [String: String]
+        do {
+            config = try await service.connection(of: application)
+        } catch {
+            guard let problem = Problem(error) else { throw error }
+            return Panel("How it connects", [Callout(Words.sentence(problem.details.detail), .warning)])
+        }
+        let settings = KeyView.settingNames.compactMap { name in config[name].map { "\(name)=\($0)" } }
+        return Panel(
+            "How it connects", text: "Its sasl.password is the key, which the portal shows only when it issues one.",
+            [CodeBlock(settings.joined(separator: "\n"))])
+    }
+
+    func groupsPanel(of application: ClientApplication, _ visit: Visit) async throws -> Panel? {
+        guard service.environments.contains(where: { $0.name == application.environment }) else { return nil }
+        let groups = try await service.groups(
+            ofApplication: application.user, in: application.environment, for: visit.account)
+        let rows: [[TableView.Cell]] = groups.map(\.status).map {
+            [.init($0.name, href: href(.group($0.name), in: $0.environment)), .init($0.cause.label)]
+        }
+        return Panel(
+            "Consumer groups", TableView(["Consumer group", "State"], rows: rows), empty: "It has committed no offsets."
+        )
+    }
+
+    func accessPanel(of application: ClientApplication) async throws -> Panel {
+        let (team, full) = (application.tenant, TableView.Cell("write and read"))
+        var rows: [[TableView.Cell]] = [[.init("All that begins with \(team)."), full]]
+        rows += application.claims.filter { $0.name != "\(team)." }.map {
+            [.init("\($0.things) that begin with \($0.name)"), full]
+        }
+        rows += try await service.transferredTopics(of: application).map {
+            [.init($0.name, href: href($0)), $0.tenant == team ? full : .init("only as \($0.tenant) grants it")]
+        }
+        rows += try await service.grants(of: application).map {
+            let until = $0.expiresAt.map { "until \(Words.date($0))" }
+            return [
+                .init($0.topic, href: href(.topic($0.topic), in: $0.environment)),
+                .init($0.operation.rawValue, note: until),
+            ]
+        }
+        return Panel(
+            title: "What it may use", table: TableView(["Names", "Access"], rows: rows),
+            link: PageLink("Find a topic of another team, and ask for access there", .topics))
+    }
+}
+
+extension ApplicationActivity {
+    var facts: [Fact] {
+        let period = "in \(days.count) days"
+        return [
+            Fact(
+                fact: "Last use", figure: lastUsedAt.map { TimeText($0).ago } ?? "None yet",
+                meaning: lastUsedAt.map { TimeText($0).exact } ?? "no write, read or commit"),
+            Fact(
+                fact: "Written", figure: Words.size(total.written.byteCount),
+                meaning: "\(Words.count(total.written.recordCount, "record")) \(period)"),
+            Fact(
+                fact: "Read", figure: Words.size(total.read.byteCount),
+                meaning: "\(Words.count(total.read.recordCount, "record")) \(period)"),
+        ]
+    }
+
+    /// Nil without traffic.
+    var chart: Panel? {
+        guard total.written.byteCount + total.read.byteCount > 0 else { return nil }
+        let series = [
+            DayChart.Series("Written", daily.map(\.written.byteCount)),
+            DayChart.Series("Read", daily.map(\.read.byteCount)),
+        ]
+        return Panel("Traffic", days, series, words: Words.size)
+    }
+}
+
+extension ClientApplication {
+    var keysFact: Fact {
+        let issues = keys.map { "key \($0.number) issued \(TimeText($0.issuedAt).ago)" }
+        return Fact(
+            fact: "Keys", figure: keys.isEmpty ? "None" : "\(keys.count)",
+            meaning: keys.isEmpty ? "it has no key, and cannot log in" : issues.joined(separator: ", "),
+            isWarning: keys.isEmpty)
+    }
+}
+
+extension NameClaim {
+    fileprivate var things: String {
+        switch resource {
+        case .topic: "Topics"
+        case .group: "Consumer groups"
+        case .transactionalID: "Transactional ids"
+        }
+    }
+}

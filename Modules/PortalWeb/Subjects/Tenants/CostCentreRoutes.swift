@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var costCentreRoutes: [Route] {
+        [
+            Route(
+                .get, "cost-centres", "The list from which tenants choose their cost centre", .account, query: .paging,
+                use: costCentres
+            )
+            .offered(on: .costCentres, by: "cost-centre list"),
+            Route(
+                .put, "cost-centres/{code}", "Add, rename, close or open a cost centre", .platformAdmin,
+                use: setCostCentre
+            )
+            .offered(on: .costCentres, by: "cost-centre set"),
+            Route(
+                .delete, "cost-centres/{code}", "Take a cost centre off the list; tenants keep it as free text",
+                .platformAdmin, use: deleteCostCentre
+            )
+            .offered(on: .removeCostCentre, by: "cost-centre delete"),
+        ]
+    }
+
+    private func costCentres(_ call: Call) async throws -> OK<List<CostCentreView>> {
+        OK(List(try call.page(of: await service.costCentres()), CostCentreView.init))
+    }
+
+    private func setCostCentre(_ call: Call, _ edit: CostCentreEdit) async throws -> OK<CostCentreView> {
+        OK(
+            CostCentreView(
+                try await service.setCostCentre(call.path("code"), name: edit.name, state: edit.state, by: call.account)
+            ))
+    }
+
+    private func deleteCostCentre(_ call: Call) async throws -> Done {
+        try await service.deleteCostCentre(call.path("code"), by: call.account)
+        return Done()
+    }
+}
+
+extension CostCentreView {
+    fileprivate init(_ centre: CostCentre) { self.init(code: centre.code, name: centre.name, state: centre.state) }
+}

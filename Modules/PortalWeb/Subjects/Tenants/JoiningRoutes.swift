@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+// How somebody finds a tenant and asks to join it. Giving the account a role admits it.
+extension APIServer {
+    var joiningRoutes: [Route] {
+        [
+            Route(
+                .get, "tenant-profiles", "What everybody may know of each tenant", .account, query: [.words] + .paging,
+                use: profiles
+            )
+            .offered(on: .teams, by: "tenant find"),
+            Route(.post, "tenants/{tenant}/join-requests", "Ask to join a tenant", .account, use: askToJoin)
+                .offered(on: .join(":team"), by: "tenant join"),
+            Route(
+                .get, "tenants/{tenant}/join-requests", "Who asks to join a tenant", .admin, query: .paging,
+                use: joinRequests
+            )
+            .offered(on: .team(":team"), by: "tenant join-requests"),
+            Route(
+                .delete, "tenants/{tenant}/join-requests/{account}",
+                "Withdraw my request, or as the tenant's administrator decline one", .account, use: deleteJoinRequest
+            )
+            .offered(on: .endJoinRequest(to: ":team"), by: "tenant join", "tenant join-requests"),
+        ]
+    }
+
+    private func profiles(_ call: Call) async throws -> OK<List<TenantProfileView>> {
+        let (start, count) = try call.page()
+        let page = try await service.profiles(
+            matching: call.query(.words), from: start, atMost: count, for: call.account)
+        return OK(List(page, TenantProfileView.init))
+    }
+
+    private func askToJoin(_ call: Call, _ new: NewJoinRequest) async throws -> Created<JoinRequestView> {
+        Created(
+            JoinRequestView(
+                try await call.service.askToJoin(call.path("tenant"), note: new.note ?? "", by: call.account)))
+    }
+
+    private func joinRequests(_ call: Call) async throws -> OK<List<JoinRequestView>> {
+        let requests = try await service.joinRequests(to: call.path("tenant"), for: call.account)
+        return OK(List(try call.page(of: requests), JoinRequestView.init))
+    }
+
+    private func deleteJoinRequest(_ call: Call) async throws -> Done {
+        try await service.deleteJoinRequest(of: call.path("account"), to: call.path("tenant"), by: call.account)
+        return Done()
+    }
+}
+
+extension JoinRequestView {
+    fileprivate init(_ request: JoinRequest) {
+        self.init(
+            email: request.account, note: request.note, isProved: request.isProved, createdAt: Moment(request.createdAt)
+        )
+    }
+}

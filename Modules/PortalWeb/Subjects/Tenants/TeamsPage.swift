@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+// The list of teams, and how a team begins and comes back.
+extension PortalPages {
+    var teamsPages: [PageRoute] {
+        [
+            .get(.teams, showTeams),
+            .get(.newTeam) { .page(PageView(try await newTeamForm($0), at: .teams)) },
+            .post(.newTeam) { visit in
+                try await submit(try await newTeamForm(visit), at: .teams) {
+                    let team = try await service.createTenant(
+                        visit.values["name"], costCentre: visit.values["costCentre"], contact: visit.values["contact"],
+                        by: visit.account)
+                    return .seeOther(visit.next ?? .team(team.name))
+                }
+            },
+            .post(.reviveTeam(":team")) { visit in
+                .seeOther(.team(try await service.createTenant(try visit.part("team"), by: visit.account).name))
+            },
+            .post(.freeName(":team")) { visit in
+                try await service.freeName(try visit.part("team"), by: visit.account)
+                return .seeOther(.teams, .saved)
+            },
+        ]
+    }
+
+    @Sendable private func showTeams(_ visit: Visit) async throws -> PageAnswer {
+        let own: [[TableView.Cell]] = try await service.overview(for: visit.account).memberships.map {
+            [.init($0.tenant, href: .team($0.tenant)), .init($0.role.name)]
+        }
+        let mine = Panel(
+            "Your teams", TableView(columns: [.text("Team"), .text("Your role")], rows: own),
+            empty: "You are in no team yet. Make one, or open your colleagues’ team below and ask to join it.")
+        let head = PageHead(
+            heading: "Teams", mainAction: PageLink("New team", .newTeam),
+            intro: "A team owns topics and applications, whose names begin with its own.")
+        let all = Panel("All teams", [try await teamList(visit)])
+        let showsMine = !own.isEmpty || !visit.account.isPlatformAdmin
+        return .page(PageView(head, at: .teams, [showsMine ? mine : nil, all, try await deletedTeams(visit)]))
+    }
+
+    private func teamList(_ visit: Visit) async throws -> ListView {
+        let query = ListQuery(visit)
+        let page = try await service.profiles(
+            matching: visit.values.filled("search"), from: query.start, atMost: query.count, for: visit.account)
+        let rows: [[TableView.Cell]] = page.items.map { team in
+            [
+                .init(team.name, note: team.contact.isEmpty ? nil : team.contact, href: .team(team.name)),
+                team.administratorsCell, .init(team.costCentre ?? ""),
+            ]
+        }
+        let costs: [TableView.Column] = visit.account.seesAllCosts ? [.text("Cost centre")] : []
+        return ListView(
+            query, columns: [.text("Team"), .text("Administrators")] + costs, rows: rows, hasMore: page.next != nil,
+            filters: [.text("search", "Name or contact", visit.values)], empty: "No team was found.")
+    }
+
+    private func deletedTeams(_ visit: Visit) async throws -> Panel? {
+        var actions: [ActionView] = []
+        for name in try await service.deletedTenants(for: visit.account).map(\.id) {
+            actions.append(
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Bring \(name) back",
+                    consequence: "It has its quota, plan and bill again, and you are its only member.",
+                    button: "Bring \(name) back", href: .reviveTeam(name)))
+            guard visit.account.isPlatformAdmin else { continue }
+            actions.append(
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Free the name \(name)",
+                    consequence: "Its groups and schemas are deleted, and anybody can make a team of this name.",
+                    button: "Free \(name)", href: .freeName(name), isDanger: true))
+        }
+        return actions.isEmpty ? nil : Panel("Deleted teams", actions)
+    }
+
+    private func newTeamForm(_ visit: Visit) async throws -> FormView {
+        let fields: [FormField] = [
+            .name("name", "Name", visit.values, help: "For example payments. It cannot be changed later."),
+            .contact(visit.values["contact"]), try await costCentreField(visit.values["costCentre"]),
+        ]
+        let purpose = "Topics and applications belong to a team, and their names begin with its name."
+        return FormView(
+            heading: "New team",
+            intro: visit.next == nil ? purpose : "\(purpose) Make one, and you come back afterwards.",
+            action: PagePath.newTeam.with("next", visit.next), csrf: visit.session.csrfToken,
+            groups: [.init(fields: fields)], submit: "Make the team", cancelHref: .teams)
+    }
+}
+
+extension Visit {
+    /// The page of this portal to which the user returns after a detour.
+    var next: PagePath? { PortalPages.safe(values["next"]).map { PagePath(String($0.dropFirst())) } }
+}
+
+extension FormField {
+    static func contact(_ value: String) -> FormField {
+        FormField(
+            name: "contact", label: "Where do others ask you?", value: value,
+            help: "For example #payments. Everybody sees it, also on your topics.", isOptional: true)
+    }
+}
+
+extension TenantProfile {
+    var administratorsCell: TableView.Cell {
+        administrators.isEmpty ? .init("none", isWarning: true) : .init(administrators.joined(separator: ", "))
+    }
+}

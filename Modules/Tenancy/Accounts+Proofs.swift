@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import OrderedCollections
+
+extension Draft {
+    /// The link to mail to somebody who has forgotten the password. Nil if the address has no account, or one that is
+    /// shut out or signs in through the identity provider.
+    public mutating func makeMailedPasswordLink(code: String, for email: String) throws -> OneTimeLink? {
+        guard let account = try find(Account.self, Account.id(of: email)), !account.isDisabled,
+            account.passwordHash != nil
+        else { return nil }
+        return try makeMailedLink(code: code, for: account, .password)
+    }
+
+    /// The link to mail to an account that wants to prove its address.
+    public mutating func makeProofLink(code: String, for account: Account) throws -> OneTimeLink {
+        guard account.provedAt == nil else { throw TenancyRefusal.conflict("your address is proved already") }
+        return try makeMailedLink(code: code, for: account, .proof)
+    }
+
+    /// Uses a proof link up. The account itself has to bring it, or else a click by the owner of the address would
+    /// prove an account that a stranger has registered.
+    public mutating func proveAddress(code: String, of caller: Account, by rules: SignInRules) throws -> Account {
+        guard let link = try link(code, at: now), link.purpose == .proof else { throw TenancyRefusal.deadLink }
+        guard caller.has(link.account), var account = try find(Account.self, link.account) else {
+            throw TenancyRefusal.conflict("this link is for '\(link.account)': sign in with that address")
+        }
+        delete(link)
+        try prove(&account, by: rules)
+        return account
+    }
+
+    /// Stores that the address is the holder's, and gives the account all that has waited for this.
+    mutating func prove(_ account: inout Account, by rules: SignInRules) throws {
+        account.provedAt = account.provedAt ?? now
+        if rules.admins.map(Account.id).contains(where: account.has) {
+            (account.isPlatformAdmin, account.isAdminByGroup) = (true, nil)
+        }
+        // Only this draft knows the invitations of an account that it has just made.
+        let held = changes.values.compactMap { $0 as? Invitation }
+        for invitation in try held + all(Invitation.self, where: "account", is: account.email) {
+            try accept(invitation, for: account)
+        }
+        put(account)
+    }
+
+    private mutating func makeMailedLink(
+        code: String, for account: Account, _ purpose: OneTimeLink.Purpose
+    ) throws -> OneTimeLink {
+        var link = OneTimeLink(code: code, for: account.email, purpose, at: now)
+        link.isMailed = true
+        return try replaceLinks(by: link)
+    }
+}

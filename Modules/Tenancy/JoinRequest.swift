@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// An account's wish to join a tenant. It ends when the account gets a role there, or is turned down.
+public struct JoinRequest: Row {
+    public static let kind = "join-request"
+    /// The open requests of one account. The limit keeps it from pestering every tenant.
+    static let countMax = 10
+
+    public var tenant: String
+    public var account: String
+    /// What the account tells the tenant's administrators; may be empty.
+    public var note: String
+    /// Whether the account's address was proved when it asked.
+    public var isProved: Bool
+    public var createdAt: Timestamp
+    public var id: String { Member.id(tenant, account) }
+
+    fileprivate var noticeKey: String { "join/\(id)" }
+}
+
+/// What every account may know of a tenant. It has no address of a member, since anybody may be able to register.
+public struct TenantProfile: Sendable {
+    public let name, contact: String
+    /// The names of its administrators who are not shut out.
+    public let administrators: [String]
+    /// Nil unless the account that asks is a member or sees all costs.
+    public let costCentre: String?
+    /// The role of the account that asks, if it is a member.
+    public let role: TenantRole?
+    /// The open request of the account that asks.
+    public let request: JoinRequest?
+}
+
+extension Rows {
+    public func profile(ofTenant name: String, for account: Account) throws -> TenantProfile {
+        guard let tenant = try find(Tenant.self, name) else { throw TenancyRefusal.notFound("tenant", name: name) }
+        let members = try all(Member.self, where: "tenant", is: name)
+        let role = members.first { account.has($0.account) }?.role
+        let admins = try members.filter { $0.role == .admin }
+            .compactMap { try find(Account.self, $0.account) }.filter { !$0.isDisabled }
+        return TenantProfile(
+            name: name, contact: tenant.contact, administrators: admins.map(\.name),
+            costCentre: role != nil || account.seesAllCosts ? tenant.costCentre : nil, role: role,
+            request: try find(JoinRequest.self, Member.id(name, account.email)))
+    }
+
+    /// For the tenant's administrators. Sorted by address.
+    public func joinRequests(to tenant: String, for account: Account) throws -> [JoinRequest] {
+        try self.tenant(tenant, for: account, as: .admin)
+        return try all(JoinRequest.self, where: "tenant", is: tenant)
+    }
+}
+
+extension Draft {
+    /// Asking again changes only the note.
+    public mutating func askToJoin(_ tenant: String, note: String, by account: Account) throws -> JoinRequest {
+        let profile = try profile(ofTenant: tenant, for: account)
+        let earlier = profile.request
+        guard profile.role == nil else {
+            throw TenancyRefusal.conflict("you belong to tenant '\(tenant)' already")
+        }
+        let openCount = try all(JoinRequest.self, where: "account", is: account.email).count
+        guard earlier != nil || openCount < JoinRequest.countMax else {
+            throw TenancyRefusal.conflict("you have asked to join \(openCount) teams: withdraw one request before")
+        }
+        let note = try text(note, "note", countMax: 300, example: "I start on Monday", isOptional: true)
+        let request = JoinRequest(
+            tenant: tenant, account: account.email, note: note, isProved: account.provedAt != nil,
+            createdAt: earlier?.createdAt ?? now)
+        put(request)
+        try raise(
+            Notice(
+                .joinRequested, key: request.noticeKey, to: .admins(of: tenant), about: tenant,
+                text: "\(account.email) asks to join the team \(tenant).", path: "/teams/\(tenant)"))
+        return request
+    }
+
+    /// An administrator of the tenant turns a request down, or its maker withdraws it.
+    public mutating func deleteJoinRequest(of email: String, to tenant: String, by account: Account) throws {
+        let email = Account.id(of: email)
+        if !account.has(email) { try self.tenant(tenant, for: account, as: .admin) }
+        guard let request = try find(JoinRequest.self, Member.id(tenant, email)) else {
+            throw TenancyRefusal.notFound("request to join of", name: email)
+        }
+        try endJoinRequest(of: email, to: tenant)
+        guard !account.has(email) else { return }
+        try announce(
+            Notice(
+                .joinRequested, key: "answer/\(request.noticeKey)", to: .account(email), about: tenant,
+                text: "The team \(tenant) has declined your request to join it.", path: "/teams/\(tenant)"))
+    }
+
+    mutating func endJoinRequest(of email: String, to tenant: String) throws {
+        guard let request = try find(JoinRequest.self, Member.id(tenant, email)) else { return }
+        delete(request)
+        try endNotices(request.noticeKey)
+    }
+}
