@@ -91,7 +91,7 @@ public struct TableRows {
     }
 
     /// Builds a prefix query for the words of `text`. Each is quoted, so that none is read as a query operator.
-    private static func query(_ text: String) -> String? {
+    static func query(_ text: String) -> String? {
         let words = text.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }
         return words.isEmpty ? nil : words.joined(separator: " ")
     }

@@ -37,7 +37,8 @@ extension Rows {
         try requests(for: account) { try all(ApprovalRequest.self, where: $0, is: $1) }
     }
 
-    private func requests(
+    /// The same among the requests that `lookUp` finds for a member and its value.
+    public func requests(
         for account: Account, _ lookUp: (_ member: String, _ value: String) throws -> [ApprovalRequest]
     ) throws -> [ApprovalRequest] {
         let tenants = try all(Member.self, where: "account", is: account.email)
@@ -47,8 +48,13 @@ extension Rows {
             if member.role == .admin { found += try lookUp("decider", member.tenant) }
         }
         if account.isPlatformAdmin { found += try lookUp("decider", "") }
+        return try newestFirst(found, seenBy: account)
+    }
+
+    /// Each of the requests that the account may see, once.
+    public func newestFirst(_ requests: [ApprovalRequest], seenBy account: Account) throws -> [ApprovalRequest] {
         var seen: Set<String> = []
-        return try found.filter { try seen.insert($0.id).inserted && sees($0, account) }
+        return try requests.filter { try seen.insert($0.id).inserted && sees($0, account) }
             .sorted { ($1.createdAt, $1.id) < ($0.createdAt, $0.id) }
     }
 

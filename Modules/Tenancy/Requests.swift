@@ -24,6 +24,10 @@ public struct TopicAccess: ProvisionedRow {
 
     public var id: String { Self.id(environment, topic, application, operation) }
 
+    fileprivate func outlasts(_ other: TopicAccess) -> Bool {
+        expiresAt?.rawValue ?? .max > other.expiresAt?.rawValue ?? .max
+    }
+
     static func id(_ environment: String, _ topic: String, _ application: String, _ operation: Operation) -> String {
         "\(environment)/\(topic)/\(application)/\(operation.rawValue)"
     }
@@ -61,6 +65,8 @@ public struct ApprovalRequest: Row {
 extension Draft {
     /// Requests access to a topic for an application. It is granted at once if the requester may also approve it.
     ///
+    /// A request for an access that is granted already extends it, and has to end later.
+    ///
     /// - Parameter id: A unique id for the new request.
     public mutating func requestAccess(
         id: String, to topic: String, for application: String, _ operation: TopicAccess.Operation,
@@ -77,6 +83,7 @@ extension Draft {
         guard application.state != .removing, owned.state != .removing else {
             throw TenancyRefusal.conflict("the application or the topic is being deleted")
         }
+        try requireNoRetirement(of: owned)
         if let expiresAt, expiresAt <= now {
             throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "")
         }
@@ -84,7 +91,7 @@ extension Draft {
             environment: environment, topic: topic, topicID: owned.topicID, application: application.user,
             operation: operation, request: id,
             expiresAt: expiresAt)
-        if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing {
+        if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing, !access.outlasts(earlier) {
             throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(topic)")
         }
         let asked = try openRequests(in: AccessScope(environment: environment, user: application.user, topic: topic))
@@ -109,9 +116,10 @@ extension Draft {
     ) throws -> ApprovalRequest {
         var topic = try plannedTopic(plan, of: tenant, in: environment, by: account)
         topic.exception = id
+        let reason = try text(plan.reason ?? "", "reason", countMax: 1_000, example: "", isOptional: true)
         var request = ApprovalRequest(
             id: id, subject: .topic(topic, violations: violations), tenant: tenant, decider: "",
-            purpose: topic.description, createdBy: account.email, createdAt: now)
+            purpose: reason.isEmpty ? topic.description : reason, createdBy: account.email, createdAt: now)
         put(request)
         if account.isPlatformAdmin { try approve(&request, by: account, reason: nil) }
         if request.state == .open { try tellDeciders(of: request) }
@@ -171,7 +179,8 @@ extension Draft {
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
                 request.concerns(topic)
             else { throw TenancyRefusal.conflict("topic '\(access.topic)' was deleted since the request was made") }
-            put(access)
+            try requireNoRetirement(of: topic)
+            try grant(access, by: account)
         case .topic(let topic, _):
             guard let tenant = try find(Tenant.self, topic.tenant), tenant.createdAt <= request.createdAt else {
                 throw TenancyRefusal.conflict("tenant '\(topic.tenant)' was deleted since the request was made")
@@ -182,6 +191,26 @@ extension Draft {
             put(topic)
         }
         try settle(&request, .approved, by: account, reason: reason)
+    }
+
+    /// Stores an access. If it extends an earlier one, the request of that one ends, and the application keeps its
+    /// rights without a gap.
+    private mutating func grant(_ access: TopicAccess, by account: Account) throws {
+        var access = access
+        if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing {
+            access.state = earlier.state
+            if var replaced = try find(ApprovalRequest.self, earlier.request), replaced.state == .approved {
+                (replaced.state, replaced.decidedBy, replaced.decidedAt) = (.expired, account.email, now)
+                replaced.reason = "request \(access.request) has extended the access"
+                put(replaced)
+            }
+        }
+        put(access)
+    }
+
+    private func requireNoRetirement(of topic: OwnedTopic) throws {
+        guard try isRetiring(topic) else { return }
+        throw TenancyRefusal.conflict("topic '\(topic.name)' is being retired, so nobody gets new access to it")
     }
 
     /// Ends a request, and the access that it led to.

@@ -77,6 +77,8 @@ public struct TopicPlan: Hashable, Sendable {
     public var description = ""
     public var classification = OwnedTopic.Classification.internal
     public var maskedFields: [String] = []
+    /// Why the topic needs an exception, if it breaks the cluster's policies.
+    public var reason: String?
 
     public init(name: String) { self.name = name }
 }
@@ -87,14 +89,13 @@ extension Draft {
         _ plan: TopicPlan, of tenant: String, in environment: String, by account: Account
     ) throws -> OwnedTopic {
         try self.tenant(tenant, for: account, as: .developer)
-        let name = plan.name.hasPrefix("\(tenant).") ? String(plan.name.dropFirst(tenant.count + 1)) : plan.name
-        try Self.check(name: name, "name", example: "orders", allowsDots: true)
+        let name = try Self.topicName(plan.name, of: tenant)
         guard (0...10_000).contains(plan.partitionCount) else {
             throw TenancyRefusal.invalid(field: "partitions", "has to be from 1 to 10000", validValue: "6")
         }
         try Self.check(settings: plan.settings, of: tenant)
         let topic = OwnedTopic(
-            environment: environment, name: "\(tenant).\(name)", tenant: tenant,
+            environment: environment, name: name, tenant: tenant,
             description: try text(plan.description, "description", countMax: 1_000, example: "", isOptional: true),
             classification: plan.classification, maskedFields: try Self.checked(masks: plan.maskedFields),
             partitionCount: plan.partitionCount, settings: plan.settings,
@@ -103,6 +104,23 @@ extension Draft {
             throw TenancyRefusal.alreadyExists("topic", name: topic.name)
         }
         return topic
+    }
+
+    /// The full name of a new topic, from one with or without its tenant's prefix.
+    private static func topicName(_ typed: String, of tenant: String) throws(TenancyRefusal) -> String {
+        let trimmed = typed.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        let name = String(trimmed.trimmingPrefix("\(tenant)."))
+        let isValid =
+            (2...60).contains(name.utf8.count) && name.first?.isLetter == true && !"-._".contains(name.last ?? ".")
+            && name.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || "-._".contains($0)) }
+        guard isValid else {
+            let suggestion = NameSuggestion.from(String(name.lowercased().trimmingPrefix("\(tenant).")), keeping: "-._")
+            throw .invalid(
+                field: "name",
+                "has to have 2 to 60 small letters, digits, hyphens, dots and underscores, and to begin with a letter",
+                validValue: suggestion ?? "")
+        }
+        return "\(tenant).\(name)"
     }
 
     private static func checked(masks fields: [String]) throws(TenancyRefusal) -> [String] {

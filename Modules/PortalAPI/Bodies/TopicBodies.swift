@@ -17,11 +17,15 @@ package struct NewTopic: APIBody {
     /// Fields of records whose values the portal hides.
     package var maskedFields: [String]?
     package var environment: String?
+    /// Why the topic needs an exception, if it breaks a policy. The platform's administrators read it.
+    package var reason: String?
 
     package init(
         name: String, partitions: Int32? = nil, settings: [String: SettingText]? = nil, description: String? = nil,
-        classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil, environment: String? = nil
+        classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil, environment: String? = nil,
+        reason: String? = nil
     ) {
+        self.reason = reason
         self.name = name
         self.partitions = partitions
         self.settings = settings
@@ -33,9 +37,10 @@ package struct NewTopic: APIBody {
 
     package static let example = NewTopic(
         name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
-        classification: .internal, maskedFields: ["email"], environment: "production")
+        classification: .internal, maskedFields: ["email"], environment: "production",
+        reason: "The law demands ten years")
     package static let rules: [String: JSONValue] = [
-        "name": ["pattern": "^[a-z][a-z0-9.-]{0,119}[a-z0-9]$"], "description": .text(1_000),
+        "name": ["pattern": "^[a-z][a-z0-9._-]{0,119}[a-z0-9]$"], "reason": .text(1_000), "description": .text(1_000),
         "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
     ]
 
@@ -141,11 +146,19 @@ package struct TopicItem: APIBody {
     package var state: ProvisioningState
     /// The masked fields that match no field of the latest schemas; absent if there are none, and in lists.
     package var unmatchedMaskedFields: [String]?
+    /// Only in lists, and absent until the topic has been measured.
+    package var activity: ActivityView?
+    /// Only in lists, and absent unless the topic is being retired.
+    package var isRetiring: Bool?
+    /// The fields of its schemas that a search has matched; absent if there are none.
+    package var matchedFields: [String]?
 
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
-        environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil
+        environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil,
+        activity: ActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil
     ) {
+        (self.activity, self.isRetiring, self.matchedFields) = (activity, isRetiring, matchedFields)
         self.unmatchedMaskedFields = unmatchedMaskedFields
         self.name = name
         self.tenant = tenant
@@ -158,8 +171,33 @@ package struct TopicItem: APIBody {
 
     package static let example = TopicItem(
         name: "payments.orders", tenant: "payments", owner: "payments", description: "Orders as they come in",
-        classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"])
+        classification: .internal, environment: "production", state: .ready, unmatchedMaskedFields: ["emial"],
+        activity: .example, isRetiring: true, matchedFields: ["iban"])
     package static let schemaName = "Topic"
+}
+
+/// By what the catalogue is sorted.
+package enum TopicOrder: String, Choice { case name, rate, size, written }
+
+/// The signs of life of a topic, which every account may see.
+package struct ActivityView: APIBody {
+    /// The mean since the start of the previous hour.
+    package var recordsPerHour: Int64
+    /// Absent if no write was seen.
+    package var lastWrittenAt: Moment?
+    /// How many users have read it in the last seven days.
+    package var readers: Int
+    /// Absent if a leader has not told it.
+    package var sizeBytes: Int64?
+
+    package init(recordsPerHour: Int64, lastWrittenAt: Moment?, readers: Int, sizeBytes: Int64?) {
+        (self.recordsPerHour, self.lastWrittenAt) = (recordsPerHour, lastWrittenAt)
+        (self.readers, self.sizeBytes) = (readers, sizeBytes)
+    }
+
+    package static let example = ActivityView(
+        recordsPerHour: 72_000, lastWrittenAt: .example, readers: 3, sizeBytes: 1_048_576)
+    package static let schemaName = "TopicActivity"
 }
 
 package struct TopicDetails: APIBody {
@@ -176,13 +214,18 @@ package struct TopicDetails: APIBody {
     package var access: [AccessView]
     /// The masked fields that match no field of the latest schemas; absent if there are none.
     package var unmatchedMaskedFields: [String]?
+    /// Absent while the usage cannot be read.
+    package var activity: ActivityView?
+    /// Absent unless the topic is being retired.
+    package var isRetiring: Bool?
 
     package init(
         name: String, tenant: String, owner: String, contact: String, description: String,
         classification: OwnedTopic.Classification, maskedFields: [String], environment: String,
         state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView],
-        unmatchedMaskedFields: [String]? = nil
+        unmatchedMaskedFields: [String]? = nil, activity: ActivityView? = nil, isRetiring: Bool? = nil
     ) {
+        (self.activity, self.isRetiring) = (activity, isRetiring)
         self.unmatchedMaskedFields = unmatchedMaskedFields
         self.name = name
         self.tenant = tenant
@@ -202,7 +245,7 @@ package struct TopicDetails: APIBody {
         name: "payments.orders", tenant: "payments", owner: "payments", contact: "#payments",
         description: "Orders as they come in", classification: .internal, maskedFields: ["email"],
         environment: "production", state: .ready, role: .developer, live: .example, access: [.example],
-        unmatchedMaskedFields: ["emial"])
+        unmatchedMaskedFields: ["emial"], activity: .example, isRetiring: true)
 }
 
 package struct LiveView: APIBody {

@@ -23,6 +23,11 @@ extension Retirement {
         }
     }
 
+    /// The same for other tenants, which cannot keep the topic.
+    public var summaryForUsers: String {
+        step == .asked ? "Team '\(tenant)' may retire topic '\(topic)'. Any use of it ends the retirement." : summary
+    }
+
     /// Uses the largest unit that divides the time.
     private static func words(forSeconds seconds: Int64) -> String {
         let units: [(name: String, seconds: Int64)] = [("day", 86_400), ("hour", 3_600), ("minute", 60)]

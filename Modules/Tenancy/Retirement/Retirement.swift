@@ -128,6 +128,11 @@ extension Rows {
             .filter { $0.environment == environment && $0.state != .removing }.sorted { $0.createdAt < $1.createdAt }
     }
 
+    /// Whether the topic is on its way to deletion.
+    public func isRetiring(_ topic: OwnedTopic) throws -> Bool {
+        try retirements(of: topic.name, in: topic.environment).contains(where: \.isUnderWay)
+    }
+
     /// The account's role in the retirement's tenant. A later tenant of the same name does not inherit the archive.
     public func role(of account: Account, in retirement: Retirement) throws -> TenantRole? {
         try role(of: account, in: retirement.tenant, at: retirement.createdAt)

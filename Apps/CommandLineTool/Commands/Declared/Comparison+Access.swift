@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import PortalAPI
+import Primitives
 import Tenancy
 
 // Applications, and what they may do.
@@ -34,8 +35,8 @@ extension Comparison {
         let owners = Dictionary(uniqueKeysWithValues: declared.topics.map { ($0.name, $0.owner) })
         return try declared.access.compactMap { access in
             let asked = known.requests["\(access)"]
-            if asked?.state == .approved || access.hasEnded(at: now) { return nil }
-            if let asked { return Change(waitingFor: asked, at: access.place) }
+            if access.hasEnded(at: now) || asked?.state == .approved && !access.outlasts(asked?.expires) { return nil }
+            if let asked, asked.state == .open { return Change(waitingFor: asked, at: access.place) }
             try check(.developer, in: access.application.tenant, at: access.place)
             guard
                 try found(access.application, at: access.place) != nil || applications.contains("\(access.application)")
@@ -88,5 +89,13 @@ extension Comparison {
             notes: decides ? [] : ["the administrators of \(owner.isEmpty ? "the platform" : owner) decide"])
         if known.topics[access.topic] == nil { change.prerequisite = "topic \(access.topic)" }
         return try rehearsed(change) { try $0.requestAccess(access.operation, purpose: access.purpose) }
+    }
+}
+
+extension DeclaredState.Access {
+    /// Whether the file names a later end than a grant has. A file without an end extends nothing.
+    fileprivate func outlasts(_ granted: Moment?) -> Bool {
+        guard let granted, let declared = expires.flatMap({ Moment($0) }) else { return false }
+        return declared.timestamp > granted.timestamp
     }
 }

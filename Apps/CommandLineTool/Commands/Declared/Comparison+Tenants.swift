@@ -39,8 +39,11 @@ extension Comparison {
 
     private func change(of tenant: DeclaredState.Tenant) throws -> Change? {
         let facts = known.tenants[tenant.name]?.facts
+        // The portal spells a cost centre as its list does.
+        let isSameCentre = tenant.costCentre.map(CostCentre.id) == facts.map { CostCentre.id(of: $0.costCentre) }
         let wanted = [
-            ("contact", tenant.contact, facts?.contact), ("costCentre", tenant.costCentre, facts?.costCentre),
+            ("contact", tenant.contact, facts?.contact),
+            ("costCentre", isSameCentre ? nil : tenant.costCentre, facts?.costCentre),
         ]
         let fields = wanted.compactMap { name, new, old in
             new.flatMap { $0 == old ?? "" ? nil : Change.Field(name, from: old, to: $0) }

@@ -94,8 +94,7 @@ extension Comparison {
         let body = NewTopic(
             name: topic.name, partitions: edit.body.partitions, settings: edit.body.settings,
             description: edit.body.description, classification: edit.body.classification,
-            maskedFields: edit.body.maskedFields, environment: known.environment
-        )
+            maskedFields: edit.body.maskedFields, environment: known.environment, reason: topic.reason)
         return Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
             calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],

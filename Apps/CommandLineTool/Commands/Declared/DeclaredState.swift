@@ -38,6 +38,8 @@ struct DeclaredState {
         var classification: OwnedTopic.Classification?
         var maskedFields: [String]?
         var partitions: Int32?
+        /// Why a new topic needs an exception, if it breaks a policy.
+        var reason: String?
         /// In each setting's own unit; nil takes the cluster's default.
         var settings: [(name: String, value: String?)] = []
         let place: String
@@ -132,7 +134,7 @@ extension DeclaredState.Topic {
     fileprivate init(_ value: FileValue) throws {
         let (name, fields) = try value.item(
             "a topic",
-            ["owner", "description", "classification", "maskedFields", "partitions", "settings"])
+            ["owner", "description", "classification", "maskedFields", "partitions", "settings", "reason"])
         let prefix = name.firstIndex(of: ".").map { String(name[..<$0]) }
         guard let owner = try fields["owner"]?.text("owner") ?? prefix else {
             throw value.wrong("nothing says whose topic '\(name)' is", advice: "Add 'owner: TENANT'.")
@@ -140,6 +142,7 @@ extension DeclaredState.Topic {
         self.init(name: name, owner: owner, place: value.place)
         namesOwner = fields["owner"] != nil
         description = try fields["description"]?.optionalText("description")
+        reason = try fields["reason"]?.optionalText("reason")
         classification = try fields["classification"]?.word("classification")
         maskedFields = try fields["maskedFields"]?.list("maskedFields").map { try $0.text("maskedFields") }
         partitions = try fields["partitions"].map { count in

@@ -35,7 +35,7 @@ struct RequestList: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let requests: [RequestView] = try await portal.list("requests")
+        let requests: [RequestView] = try await portal.list("requests", query: ["open": all ? nil : "true"])
         try context.show(
             RequestListReport(requests: requests.filter { all || $0.state == .open }), as: outputOptions.output)
     }
@@ -84,7 +84,7 @@ struct RequestAccess: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
         commandName: "access", abstract: "Asks for an application's access to a topic of another tenant.",
         discussion: """
-            The administrators of the tenant that owns the topic decide.
+            The administrators of the tenant that owns the topic decide. A later --expires extends an access.
 
             EXAMPLES:
               myelin request access shop.reports payments.orders --purpose 'daily sales'

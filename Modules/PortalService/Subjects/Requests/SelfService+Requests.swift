@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Primitives
+internal import Tables
 package import Tenancy
 
 extension SelfService {
@@ -57,18 +58,51 @@ extension SelfService {
     /// The requests that the account or its tenants made and those that it decides on, newest first. `isMine` says
     /// whether a request waits for the account's decision.
     ///
-    /// - Parameter tenant: Limits the list to the requests of this tenant.
+    /// - Parameters:
+    ///   - tenant: Limits the list to the requests of this tenant.
+    ///   - isOpen: Whether to leave out those that are decided.
+    /// - Complexity: Reads the requests up to the end of the page from each index, however long the history is.
     package func requestsToShow(
-        of tenant: String? = nil, for account: Account
-    ) async throws -> [(request: ApprovalRequest, isMine: Bool)] {
+        of tenant: String? = nil, isOpen: Bool = false, from start: Int = 0, atMost count: Int = 50,
+        for account: Account
+    ) async throws -> Page<(request: ApprovalRequest, isMine: Bool)> {
         try await store.read { rows in
-            let requests = try tenant.map { tenant in
-                try rows.tenant(tenant, for: account, as: .viewer)
-                return try rows.all(ApprovalRequest.self, where: "tenant", is: tenant).filter {
-                    try rows.sees($0, account)
+            func lookUp(_ member: String, _ value: String) throws -> [ApprovalRequest] {
+                if isOpen {
+                    return try rows.all(ApprovalRequest.self, matching: [member: value, "state": "open"], atMost: .max)
                 }
+                return try rows.rows.ids(
+                    ApprovalRequest.kind, where: member, is: value, descendingBy: "createdAt", atMost: start + count + 1
+                ).compactMap { try rows.find(ApprovalRequest.self, $0) }
             }
-            return try (requests ?? rows.requests(for: account)).map { ($0, try rows.awaits(account, $0)) }
+            if let tenant { try rows.tenant(tenant, for: account, as: .viewer) }
+            let requests =
+                try tenant.map { try rows.newestFirst(lookUp("tenant", $0), seenBy: account) }
+                ?? rows.requests(for: account, lookUp)
+            return Page(
+                items: try requests.dropFirst(start).prefix(count).map { ($0, try rows.awaits(account, $0)) },
+                next: requests.count - start > count ? start + count : nil)
+        }
+    }
+
+    /// The open requests for access to a topic that the account may see, newest first.
+    package func openRequests(for topic: OwnedTopic, seenBy account: Account) async throws -> [ApprovalRequest] {
+        try await store.read { rows in
+            let open = try rows.all(
+                ApprovalRequest.self, matching: ["topic": topic.name, "state": "open"], atMost: .max)
+            return try rows.newestFirst(open.filter { $0.access?.environment == topic.environment }, seenBy: account)
+        }
+    }
+
+    /// What a decider of an access has to know: the topic, and the access that the request would extend.
+    package func background(of access: TopicAccess) async throws -> (topic: OwnedTopic?, extended: TopicAccess?) {
+        try await store.read { rows in
+            let topic = try rows.find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic))
+            let granted = try rows.find(TopicAccess.self, access.id)
+            return (
+                topic?.topicID == access.topicID ? topic : nil,
+                granted?.request != access.request && granted?.state != .removing ? granted : nil
+            )
         }
     }
 

@@ -24,6 +24,16 @@ package struct LiveTopic: Sendable {
     package var readers: [TopicReader] = []
 }
 
+extension OwnedTopic {
+    /// The row with the partition count and the settings that the topic has in its cluster.
+    package func with(_ live: LiveTopic) -> OwnedTopic {
+        var topic = self
+        topic.partitionCount = Int32(clamping: live.partitionCount)
+        topic.settings = live.settings.filter { live.ownSettings.contains($0.key) }
+        return topic
+    }
+}
+
 /// A consumer group, and how far behind it is in a topic.
 package struct TopicReader: Sendable {
     package var group: String
@@ -156,19 +166,23 @@ extension ClusterEnvironment {
 
     /// The refusal for an error that no policy caused, such as an unknown setting or a value out of range.
     private static func refusal(of error: RPCError, settings: [String: String]) -> TenancyRefusal {
-        let field = settings.keys.sorted().first { error.message.contains($0) } ?? "partitions"
+        let field =
+            settings.keys.sorted().first { error.message.contains($0) }
+            ?? (error.reason == "INVALID_TOPIC_EXCEPTION" ? "name" : "partitions")
         return .invalid(
             field: field, [error.message, error.remedy].filter { !$0.isEmpty }.joined(separator: ". "), validValue: "")
     }
 
-    fileprivate func create(
+    @discardableResult
+    func create(
         _ topic: OwnedTopic, validateOnly: Bool = false, ignoresPolicies: Bool
-    ) async throws(RPCError) {
+    ) async throws(RPCError) -> Admin.TopicOutcome {
         let new = Admin.NewTopic.with {
             ($0.name, $0.partitionCount, $0.configs) = (topic.name, topic.partitionCount, topic.configs)
         }
         let outcomes = try await admin.createTopics([new], validateOnly: validateOnly, ignoresPolicies: ignoresPolicies)
-        for outcome in outcomes { _ = try outcome.checked() }
+        guard let outcome = outcomes.first else { throw RPCError(.internalFault, "no outcome for topic \(topic.name)") }
+        return try outcome.checked()
     }
 
     /// Has the cluster validate an edit without applying it.

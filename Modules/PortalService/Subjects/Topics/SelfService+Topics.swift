@@ -48,12 +48,16 @@ extension SelfService {
         return try await store.read { try $0.view(of: name, in: environment.name, for: account) }
     }
 
-    package func topic(_ name: String, in environment: String? = nil, for account: Account) async throws -> TopicView {
+    /// - Parameter readers: Whether members of the owner get the lag of the topic's consumer groups too.
+    package func topic(
+        _ name: String, in environment: String? = nil, readers: Bool = true, for account: Account
+    ) async throws -> TopicView {
         var view = try await entry(of: name, in: environment, for: account)
         let environment = try self.environment(environment)
         var live: LiveTopic?
         do {
-            live = try await environment.topic(name, readers: view.role != nil)
+            try environment.requireAnswers()
+            live = try await environment.topic(name, readers: readers && view.role != nil)
         } catch {
             guard (error as? RPCError)?.code == .notFound else { return view }
         }
@@ -133,15 +137,26 @@ extension SelfService {
         _ name: String, in environment: String? = nil, _ edit: TopicEdit, by account: Account
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
+        var complete = edit
         if edit.partitionCount != nil || !edit.settings.isEmpty {
             try await lookAgain(at: name, in: environment)
-            try await store.read {
+            let topic = try await store.read {
                 let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)
                 try $0.checkDeadLetterTopic(in: edit.settings, of: topic)
+                return topic
             }
             try await environment.check(edit, of: name)
+            // All settings of the row are applied again, which must not undo what others have set in the cluster.
+            let live = topic.with(try await environment.topic(name, readers: false)).settings
+            for (setting, value) in topic.settings where topic.state == .ready && value != live[setting] ?? "" {
+                if setting != "myelin.owner" {
+                    complete.settings[setting] = edit.settings[setting] ?? live[setting] ?? ""
+                }
+            }
         }
-        let topic = try await store.change { try $0.updateTopic(name, in: environment.name, edit, by: account) }
+        let topic = try await store.change { [complete] in
+            try $0.updateTopic(name, in: environment.name, complete, by: account)
+        }
         return try await provisioner.settled(topic)
     }
 
@@ -174,7 +189,7 @@ extension StoredRows {
         var view = TopicView(topic: topic, owner: try find(Tenant.self, topic.tenant))
         view.role = try role(of: account, in: topic.tenant)
         let access = try access(to: topic)
-        let tenants = Set(try all(Member.self, where: "account", is: account.email).map(\.tenant))
+        let tenants = Set(try tenantsJoined(by: account))
         view.ownAccess = access.filter { tenants.contains(String($0.application.prefix { $0 != "." })) }
         view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }

@@ -3,7 +3,7 @@
 extension RequestsView {
     static let examples = [
         RequestsView(
-            toDecide: [.example], others: [.example]),
+            toDecide: [.example], others: [.example], newerHref: .requests, olderHref: .requests.with("from", 100)),
         RequestsView(
             toDecide: [], others: []),
     ]
@@ -18,6 +18,7 @@ extension RequestPage {
                 Line(line: "Topic", text: "payments.orders", lineHref: .topic("payments.orders")),
                 Line(line: "Purpose", text: "Totals"),
             ],
+            caution: "payments.orders holds personal data.",
             decision: Decision(
                 consequence: "If you approve, it can read within seconds.", approveHref: .approve("fJ2b"),
                 rejectHref: .reject("fJ2b"), field: .example), actions: [.example])

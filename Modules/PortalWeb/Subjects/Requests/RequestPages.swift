@@ -41,6 +41,7 @@ struct RequestsView: PageContent {
 
     var toDecide: [RequestRow] = []
     var others: [RequestRow] = []
+    var newerHref, olderHref: PagePath?
     let topicsHref = PagePath.topics
 }
 
@@ -61,6 +62,8 @@ struct RequestPage: PageContent {
     let csrf, sentence, who, state, tone: String
     let at: TimeText
     var lines: [Line]
+    /// What the decider should know about the topic.
+    var caution: String?
     /// nil where the account does not decide, or there is nothing left to decide.
     var decision: Decision?
     var actions: [ActionView] = []
@@ -91,10 +94,13 @@ extension PortalPages {
     }
 
     @Sendable private func showRequests(_ visit: Visit) async throws -> PageAnswer {
-        var view = RequestsView()
-        for (request, isMine) in try await service.requestsToShow(for: visit.account) {
-            if isMine { view.toDecide.append(RequestRow(request)) } else { view.others.append(RequestRow(request)) }
-        }
+        let list = ListQuery(visit)
+        let page = try await service.requestsToShow(from: list.start, atMost: list.count, for: visit.account)
+        let view = RequestsView(
+            toDecide: try await service.overview(for: visit.account).toDecide.map { RequestRow($0) },
+            others: page.items.filter { !$0.isMine }.map { RequestRow($0.request) },
+            newerHref: list.start == 0 ? nil : .requests.with("from", max(0, list.start - list.count)),
+            olderHref: page.next.map { .requests.with("from", $0) })
         return .page(PageView("Requests", at: .requests, view))
     }
 
@@ -102,7 +108,15 @@ extension PortalPages {
         let (request, isMine) = try await service.request(try visit.part("request"), for: visit.account)
         var view = RequestPage(
             csrf: visit.session.csrfToken, sentence: request.sentence, who: request.createdBy,
-            state: request.state.word, tone: request.state.tone, at: TimeText(request.createdAt), lines: request.lines)
+            state: request.state.word, tone: request.state.tone, at: TimeText(request.createdAt),
+            lines: lines(of: request))
+        if let access = request.access, request.state == .open {
+            let (topic, extended) = try await service.background(of: access)
+            view.caution = topic?.caution(for: access)
+            if let end = extended?.expiresAt {
+                view.lines.append(.init(line: "Extends", text: "its access, which ends on \(Words.date(end))"))
+            }
+        }
         let reason = FormField.text("reason", "Reason", FormValues(""), help: "The other team reads it.")
         if isMine {
             view.decision = RequestPage.Decision(
@@ -117,7 +131,37 @@ extension PortalPages {
                     button: "End the access", href: .revoke(request.id), isDanger: true, fields: [reason])
             ]
         }
+        if request.state == .open, !isMine, try await service.mayEnd(request, visit.account) {
+            view.actions = [
+                ActionView(
+                    csrf: visit.session.csrfToken, does: "Take the request back", consequence: "You can ask anew.",
+                    button: "Take it back", href: .revoke(request.id))
+            ]
+        }
         return .page(PageView(request.sentence, at: .requests, view))
+    }
+
+    private func lines(of request: ApprovalRequest) -> [RequestPage.Line] {
+        var lines: [RequestPage.Line] = []
+        switch request.subject {
+        case .access(let access):
+            lines.append(
+                .init(line: "Topic", text: access.topic, lineHref: href(.topic(access.topic), in: access.environment)))
+            lines += tags(in: access.environment).map { .init(line: "Environment", text: $0) }
+            lines.append(.init(line: "Purpose", text: request.purpose))
+            lines.append(.init(line: "Until", text: access.expiresAt.map(Words.date) ?? "somebody ends it"))
+        case .topic(let topic, let violations):
+            lines += tags(in: topic.environment).map { .init(line: "Environment", text: $0) }
+            if request.purpose != topic.description { lines.append(.init(line: "Why", text: request.purpose)) }
+            lines += violations.map { .init(line: "Breaks a rule", text: Words.sentence(Words.rule($0))) }
+            if !topic.description.isEmpty { lines.append(.init(line: "What is in it", text: topic.description)) }
+            lines.append(.init(line: "Classification", text: topic.classification.meaning))
+            if topic.partitionCount > 0 { lines.append(.init(line: "Partitions", text: "\(topic.partitionCount)")) }
+            lines += topic.settings.sorted(by: <).map(Words.setting).map { .init(line: $0.name, text: $0.value) }
+        }
+        if let decider = request.decidedBy { lines.append(.init(line: "Decided by", text: decider)) }
+        if let reason = request.reason, !reason.isEmpty { lines.append(.init(line: "Reason", text: reason)) }
+        return lines
     }
 }
 
@@ -130,22 +174,14 @@ extension ApprovalRequest {
         case .topic(let topic, _): "If you approve, \(topic.name) is created as asked, past the rules that it breaks."
         }
     }
+}
 
-    fileprivate var lines: [RequestPage.Line] {
-        var lines: [RequestPage.Line] = []
-        switch subject {
-        case .access(let access):
-            lines.append(.init(line: "Topic", text: access.topic, lineHref: .topic(access.topic)))
-            lines.append(.init(line: "Purpose", text: purpose))
-            lines.append(.init(line: "Until", text: access.expiresAt.map(Words.date) ?? "somebody ends it"))
-        case .topic(let topic, let violations):
-            if !purpose.isEmpty { lines.append(.init(line: "What is in it", text: purpose)) }
-            lines += violations.map { .init(line: "Breaks a rule", text: Words.sentence($0)) }
-            if topic.partitionCount > 0 { lines.append(.init(line: "Partitions", text: "\(topic.partitionCount)")) }
-            lines += topic.settings.sorted { $0.key < $1.key }.map { .init(line: $0.key, text: $0.value) }
-        }
-        if let decidedBy { lines.append(.init(line: "Decided by", text: decidedBy)) }
-        if let reason, !reason.isEmpty { lines.append(.init(line: "Reason", text: reason)) }
-        return lines
+extension OwnedTopic {
+    fileprivate func caution(for access: TopicAccess) -> String? {
+        guard classification.isRestricted else { return nil }
+        let holds = "\(name) holds \(classification == .personal ? "personal" : "confidential") data."
+        guard access.operation == .read, !maskedFields.isEmpty else { return holds }
+        return
+            "\(holds) The application also reads the fields that the portal hides: \(maskedFields.joined(separator: ", "))."
     }
 }

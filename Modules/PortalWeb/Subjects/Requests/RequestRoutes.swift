@@ -4,20 +4,27 @@ internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 extension APIServer {
     var requestRoutes: [Route] {
         [
             Route(
                 .post, "topics/{topic}/access", "Ask for an application's access to a topic", .developer,
-                query: [.environment], use: requestAccess),
+                query: [.environment], use: requestAccess
+            ).offered(on: .access(to: ":topic"), by: "request access", "apply"),
             Route(
                 .get, "requests", "My requests, and those that I decide", .account,
-                query: [.tenant] + .paging, use: requests),
-            Route(.get, "requests/{request}", "One request", .viewer, use: request),
-            Route(.post, "requests/{request}/approve", "Grant what was asked for", .admin, use: approve),
-            Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject),
-            Route(.post, "requests/{request}/revoke", "End an access, or take a request back", .developer, use: revoke),
+                query: [.tenant, .open] + .paging, use: requests
+            ).offered(on: .requests, by: "request list"),
+            Route(.get, "requests/{request}", "One request", .viewer, use: request).offered(
+                on: .request(":request"), by: "request list"),
+            Route(.post, "requests/{request}/approve", "Grant what was asked for", .admin, use: approve).offered(
+                on: .approve(":request"), by: "request approve"),
+            Route(.post, "requests/{request}/reject", "Refuse what was asked for", .admin, use: reject).offered(
+                on: .reject(":request"), by: "request reject"),
+            Route(.post, "requests/{request}/revoke", "End an access, or take a request back", .developer, use: revoke)
+                .offered(on: .revoke(":request"), by: "request revoke"),
         ]
     }
 
@@ -29,8 +36,10 @@ extension APIServer {
     }
 
     private func requests(_ call: Call) async throws -> OK<List<RequestView>> {
-        let requests = try await service.requestsToShow(of: call.query(.tenant), for: call.account)
-        return OK(List(try call.page(of: requests), RequestView.init))
+        let (start, count) = try call.page()
+        let page = try await service.requestsToShow(
+            of: call.query(.tenant), isOpen: call.flag(.open), from: start, atMost: count, for: call.account)
+        return OK(List(page, RequestView.init))
     }
 
     private func request(_ call: Call) async throws -> OK<RequestView> {
@@ -51,6 +60,11 @@ extension APIServer {
         let request = try await call.service.revoke(call.path("request"), reason: decision.reason, by: call.account)
         return OK(RequestState(request))
     }
+}
+
+extension Parameter {
+    fileprivate static let open = Parameter(
+        name: "open", meaning: "Only those that wait for a decision", schema: ["type": "boolean"])
 }
 
 extension RequestState {

@@ -15,7 +15,7 @@ extension Subject {
         indexedMembers: [
             "application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic",
             "application,state", "createdBy,state", "decider,state", "tenant,state", "topic,state",
-            "topic,application,state",
+            "topic,application,state", "createdBy,createdAt", "decider,createdAt", "tenant,createdAt",
         ])
 }
 

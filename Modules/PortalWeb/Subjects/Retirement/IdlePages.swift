@@ -16,9 +16,10 @@ struct IdleView: PageContent {
 
     struct Item: Sendable {
         let name, about: String
-        var topicHref: PagePath?
+        var itemHref: PagePath?
         var command: String?
         var choice: PostButton?
+        var purge: ActionView?
     }
 
     let heading, period, steps: String
@@ -37,7 +38,8 @@ extension PortalPages {
     static var retirementSteps: String {
         let schedule = Retirement.Schedule()
         func time(_ seconds: Int64) -> String { Words.duration(milliseconds: seconds * 1_000) }
-        return "The team is told first. After \(time(schedule.askedSeconds)) the topic becomes read-only, "
+        return
+            "The team, and all teams that use it, are told first. After \(time(schedule.askedSeconds)) the topic becomes read-only, "
             + "\(time(schedule.readOnlySeconds)) later it is hidden, and after \(time(schedule.hiddenSeconds)) more it "
             + "is archived and deleted. Any use of it ends this."
     }
@@ -53,6 +55,12 @@ extension PortalPages {
             },
             step(.keep(":topic")) { try await service.keepTopic($0, in: $1.environment, by: $1.account) },
             step(.restore(":topic")) { try await service.restoreTopic($0, in: $1.environment, by: $1.account) },
+            .post(.purge(":topic")) { visit in
+                let name = try visit.part("topic")
+                try visit.requireConfirmation(of: name)
+                try await service.deleteArchive(of: name, in: visit.environment, by: visit.account)
+                return .seeOther(.idle, .deleted)
+            },
         ]
     }
 
@@ -90,9 +98,13 @@ extension PortalPages {
             for thing in things where thing.step == nil {
                 var item = IdleView.Item(
                     name: thing.name, about: thing.about(in: tags(in: place)), command: thing.command)
-                if thing.kind == .topic {
-                    item.topicHref = href(.topic(thing.name), in: place)
+                switch thing.kind {
+                case .topic:
+                    item.itemHref = href(.topic(thing.name), in: place)
                     item.choice = button("Retire", PagePath.retire, thing.name, of: thing.tenant, in: place)
+                case .application: (item.itemHref, item.command) = (href(.application(thing.name), in: place), nil)
+                case .group: item.itemHref = href(.group(thing.name), in: place)
+                case .subject: break
                 }
                 idle.append(item)
             }
@@ -102,7 +114,10 @@ extension PortalPages {
             if $0.step == .deleted {
                 item.choice = button("Restore", PagePath.restore, $0.topic, of: $0.tenant, in: $0.environment)
             } else {
-                item.topicHref = href(.topic($0.topic), in: $0.environment)
+                item.itemHref = href(.topic($0.topic), in: $0.environment)
+            }
+            if [.deleted, .restored].contains($0.step), account.isPlatformAdmin || administered.contains($0.tenant) {
+                item.purge = purge(of: $0, visit)
             }
             return item
         }
@@ -116,7 +131,16 @@ extension PortalPages {
             idle: Array(idle.prefix(TableView.rowCountMax)),
             omittedCount: idle.count > TableView.rowCountMax ? idle.count - TableView.rowCountMax : nil,
             retirements: retirements)
-        return .page(PageView(view.heading, at: .costs, view))
+        return .page(PageView(view.heading, at: .topics, view))
+    }
+
+    private func purge(of retirement: Retirement, _ visit: Visit) -> ActionView {
+        var confirmation = FormField.confirmation(of: retirement.topic)
+        confirmation.idPrefix = "archive-\(retirement.id)-"
+        return ActionView(
+            csrf: visit.session.csrfToken, does: "Delete the archive now",
+            consequence: "The topic’s latest archive is gone for good.", button: "Delete the archive",
+            href: href(.purge(retirement.topic), in: retirement.environment), isDanger: true, fields: [confirmation])
     }
 
     /// Nil unless the topic is being retired or restored, or was kept lately.
@@ -135,9 +159,9 @@ extension PortalPages {
         case .hidden: next = "Archive and delete it now"
         case .archiving: next = nil
         }
-        if let end = retirement.stepEndsAt {
-            banner = RetirementBanner(summary: "\(retirement.summary) This step ends on \(Words.date(end)).")
-        }
+        let summary = view.role == nil ? retirement.summaryForUsers : retirement.summary
+        banner = RetirementBanner(
+            summary: summary + (retirement.stepEndsAt.map { " This step ends on \(Words.date($0))." } ?? ""))
         guard view.role == .admin else { return banner }
         func button(_ label: String, _ path: (String) -> PagePath, style: String) -> PostButton {
             PostButton(
@@ -159,7 +183,7 @@ extension IdleThing {
         let noun =
             switch kind {
             case .topic: "Topic"
-            case .group: "Group of readers"
+            case .group: "Consumer group"
             case .application: "Application"
             case .subject: "Schema subject"
             }

@@ -7,13 +7,13 @@ extension IdleView {
             links: [PageLink("7 days", .idle.with("days", 7))],
             idle: [
                 Item(
-                    name: "payments.totals", about: "Group of readers, unused for 40 days.",
+                    name: "payments.totals", about: "Consumer group, unused for 40 days.",
                     command: "myelin group delete payments.totals")
             ], omittedCount: 3,
             retirements: [
                 Item(
-                    name: "payments.orders", about: "It is to be retired.", topicHref: .topic("payments.orders"),
-                    choice: .example)
+                    name: "payments.orders", about: "It is to be retired.", itemHref: .topic("payments.orders"),
+                    choice: .example, purge: .example)
             ]),
         IdleView(
             heading: "Idle things of your teams", period: "30 days", steps: "The team is told first.", links: [],

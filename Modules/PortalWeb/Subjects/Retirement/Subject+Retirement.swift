@@ -19,5 +19,6 @@ extension PagePath {
     static func retire(_ topic: String) -> PagePath { PagePath("topics", topic, "retire") }
     static func advance(_ topic: String) -> PagePath { PagePath("topics", topic, "advance") }
     static func keep(_ topic: String) -> PagePath { PagePath("topics", topic, "keep") }
+    static func purge(_ topic: String) -> PagePath { PagePath("topics", topic, "purge") }
     static func restore(_ topic: String) -> PagePath { PagePath("topics", topic, "restore") }
 }

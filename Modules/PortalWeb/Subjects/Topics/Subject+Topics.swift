@@ -8,11 +8,12 @@ extension Subject {
     static let topics = Subject(
         routes: \.topicRoutes,
         pages: \.topicPages,
-        contents: [TopicsView.self, TopicFrame.self, TopicPage.self, ArrivalView.self],
-        jobs: [.reconciliation],
+        contents: [TopicIntro.self, TopicGlimpse.self, TopicPrograms.self, ArrivalView.self],
+        styles: [PackageResources.topics_css],
+        jobs: [.reconciliation, .topicActivity, .topicFields],
         provisionedRows: [OwnedTopic.self],
-        indexedMembers: ["state", "takenFrom", "tenant"],
-        searchedMembers: [OwnedTopic.kind: ["name", "tenant", "description"]])
+        indexedMembers: ["classification", "state", "takenFrom", "tenant"],
+        searchedMembers: [OwnedTopic.kind: ["name", "tenant", "description"], TopicFields.kind: ["names", "parts"]])
 }
 
 extension PagePath {
@@ -23,5 +24,6 @@ extension PagePath {
     static func editTopic(_ topic: String) -> PagePath { PagePath("topics", topic, "edit") }
     static func deleteTopic(_ topic: String) -> PagePath { PagePath("topics", topic, "delete") }
     static func owner(of topic: String) -> PagePath { PagePath("topics", topic, "owner") }
+    static func promotion(of topic: String) -> PagePath { PagePath("topics", topic, "promotion") }
     static func access(to topic: String) -> PagePath { PagePath("topics", topic, "access") }
 }

@@ -14,7 +14,7 @@ enum TopicTab: String, CaseIterable, Sendable {
     case access = "Access"
     case settings = "Settings"
 
-    fileprivate func path(of topic: String) -> PagePath {
+    func path(of topic: String) -> PagePath {
         switch self {
         case .overview: .topic(topic)
         case .records: PagePath("topics", topic, "records")
@@ -37,30 +37,17 @@ enum TopicTab: String, CaseIterable, Sendable {
     }
 }
 
-/// A word beside a topic's name.
-struct TopicTag: Sendable {
-    let word: String
-    /// The class that gives it its colour.
-    let tone: String
-}
+/// What a topic's page says between its name and its tabs.
+struct TopicIntro: PageContent {
+    static let template = Template("topic-intro", PackageResources.topic_intro_mustache)
 
-/// What all tabs of a topic's page share.
-struct TopicFrame: PageContent {
-    static let template = Template("topic-frame", PackageResources.topic_frame_mustache)
-
-    let topic, about, owner: String
+    let about, owner: String
     var ownerHref: PagePath?
     var contact: String?
     /// The contact, if it is a web or mail address.
     var contactHref: String?
-    let tags: [TopicTag]
-    var action: PageLink?
-    /// Why the cluster does not match the topic's row yet.
-    var trouble: String?
+    var warnings: [String] = []
     var retirement: RetirementBanner?
-    let tabs: [PageLink]
-    /// The HTML of the current tab.
-    let body: String
 }
 
 extension PortalPages {
@@ -72,29 +59,38 @@ extension PortalPages {
         let tabs = TopicTab.allCases.filter { $0 == tab || $0.isOffered(in: view) }.map {
             PageLink($0.rawValue, href($0.path(of: topic.name), in: topic.environment), isCurrent: $0 == tab)
         }
-        var frame = TopicFrame(
-            topic: topic.name, about: topic.description, owner: topic.tenant,
-            tags: tags(topic, isRetiring: view.isRetiring), tabs: tabs, body: content.html)
-        if view.role != nil { frame.ownerHref = .team(topic.tenant) }
-        if let contact = view.owner?.contact, !contact.isEmpty {
-            (frame.contact, frame.contactHref) = (contact, Self.address(ofContact: contact))
-        }
+        var head = PageHead(
+            heading: topic.name, tags: tags(topic, isRetiring: view.isRetiring), below: intro(view, visit).html,
+            tabs: tabs)
         if !view.showsRecords, !view.isRetiring, !topic.tenant.isEmpty, tab != .access {
-            frame.action = PageLink("Ask for access", href(.access(to: topic.name), in: topic.environment))
+            head.mainAction = PageLink("Ask for access", href(.access(to: topic.name), in: topic.environment))
         }
-        frame.trouble = topic.trouble.map {
-            "The cluster does not have it like this yet: \($0.reason). It is tried again."
+        if view.mayEdit, !topic.tenant.isEmpty, service.environments.count > 1 {
+            head.buttons = [PageLink("Promote", href(.promotion(of: topic.name), in: topic.environment))]
         }
-        frame.retirement = view.retirement.flatMap { banner(for: $0, of: view, visit) }
-        return .page(PageView(tab == .overview ? topic.name : "\(tab.rawValue) of \(topic.name)", at: .topics, frame))
+        return .page(PageView(head, at: .topics, [content]))
     }
 
-    func tags(_ topic: OwnedTopic, isRetiring: Bool) -> [TopicTag] {
-        var tags = tags(in: topic.environment).map { TopicTag(word: $0, tone: "off") }
-        if topic.classification != .internal {
-            tags.append(TopicTag(word: topic.classification.tag, tone: topic.classification == .open ? "" : "warn"))
+    func tags(_ topic: OwnedTopic, isRetiring: Bool) -> [Tag] {
+        var tags = tags(in: topic.environment).map { Tag($0) }
+        if topic.classification != .internal { tags.append(Tag(topic.classification)) }
+        return tags + (isRetiring ? [Tag("being retired", .warning)] : [])
+    }
+
+    private func intro(_ view: TopicView, _ visit: Visit) -> TopicIntro {
+        let topic = view.topic
+        var intro = TopicIntro(about: topic.description, owner: topic.tenant, ownerHref: .team(topic.tenant))
+        if let contact = view.owner?.contact, !contact.isEmpty {
+            (intro.contact, intro.contactHref) = (contact, Self.address(ofContact: contact))
         }
-        return tags + (isRetiring ? [TopicTag(word: "being retired", tone: "bad")] : [])
+        if let trouble = topic.trouble {
+            intro.warnings.append("The cluster does not have it like this yet: \(trouble.reason). It is tried again.")
+        }
+        if let impairment = try? service.environment(topic.environment).health.impairment(of: topic.name) {
+            intro.warnings.append(impairment.summary)
+        }
+        intro.retirement = view.retirement.flatMap { banner(for: $0, of: view, visit) }
+        return intro
     }
 
     /// Nil unless the whole contact is a web or mail address. Other schemes could run a script.
@@ -106,18 +102,8 @@ extension PortalPages {
     }
 }
 
-extension TopicFrame {
-    static let examples = [
-        TopicFrame(
-            topic: "payments.orders", about: "Orders as they come in", owner: "payments", ownerHref: .team("payments"),
-            contact: "https://chat.example.com/payments", contactHref: "https://chat.example.com/payments",
-            tags: [TopicTag(word: "personal data", tone: "warn")],
-            trouble: "The cluster does not have it like this yet.",
-            retirement: RetirementBanner(summary: "It is to be retired.", choices: [.example]),
-            tabs: [PageLink("Overview", .topic("payments.orders"), isCurrent: true)], body: "<p>The tab</p>"),
-        TopicFrame(
-            topic: "payments.orders", about: "", owner: "payments", contact: "#payments", tags: [],
-            action: PageLink("Ask for access", .access(to: "payments.orders")),
-            tabs: [PageLink("Access", .access(to: "payments.orders"))], body: ""),
-    ]
+extension Tag {
+    init(_ classification: OwnedTopic.Classification) {
+        self.init(classification.tag, classification.isRestricted ? .sensitive : .neutral)
+    }
 }

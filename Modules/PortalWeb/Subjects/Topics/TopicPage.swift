@@ -1,22 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Ledger
+internal import Metering
 internal import PortalService
 internal import Primitives
 internal import Tenancy
+internal import Usage
 
-struct TopicPage: PageContent {
-    static let template = Template("topic", PackageResources.topic_mustache)
-
-    struct Reader: Sendable {
-        let group, behind: String
-        let isLate: Bool
-    }
-
-    struct Grant: Sendable {
-        let application, operation: String
-        let requestHref: PagePath
-        let until: String?
-    }
+/// A first look at a topic's content: its schema and its latest records.
+struct TopicGlimpse: PageContent {
+    static let template = Template("topic-glimpse", PackageResources.topic_glimpse_mustache)
 
     struct Record: Sendable {
         let at: TimeText
@@ -24,35 +17,21 @@ struct TopicPage: PageContent {
         let text: String
     }
 
-    struct Setting: Sendable {
-        let setting, set: String
-    }
-
-    let topic, about, owner: String
-    let ownerHref: PagePath?
-    let contact: String?
-    let tags: [String]
-    var editHref: PagePath?
-    var accessHref: PagePath?
-    /// Why the cluster does not match the topic's row yet.
-    var trouble: String?
-    var retirement: RetirementBanner?
-    var facts: [Fact] = []
-    var usage = TopicUse()
-    var schemas = SchemaPanel()
-    /// Whether the account is a member of the owner, and so may see the topic's readers.
-    let isOurs: Bool
-    var readers: [Reader] = []
-    var grants: [Grant] = []
-    var snippets: [Snippets] = []
+    var schemas: SchemaPanel
     var records: [Record] = []
     /// Why there are no records to see.
-    var noRecords = ""
-    var settings: [Setting] = []
-    var actions: [ActionView] = []
+    var noRecords = "You see them once an application of yours may read the topic."
+    var recordsHref: PagePath?
 }
 
-/// Whether the first event of a topic is there.
+/// The sample programs for a topic.
+struct TopicPrograms: PageContent {
+    static let template = Template("topic-programs", PackageResources.topic_programs_mustache)
+
+    let programs: [Snippets]
+}
+
+/// Whether the first record of a topic is there.
 struct ArrivalView: PageContent {
     static let template = Template("arrival", PackageResources.arrival_mustache)
 
@@ -63,73 +42,39 @@ struct ArrivalView: PageContent {
     let arrivalHref, topicHref: PagePath
 }
 
+// The tab Overview.
 extension PortalPages {
-    /// The time lag from which a group is highlighted as late.
-    private static let lateMilliseconds: Int64 = 300_000
+    private static let chartHourCount = 48
+    private static let latestRecordCount = 3
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
-        let name = try visit.part("topic")
-        let view = try await service.topic(name, in: visit.environment, for: visit.account)
-        let topic = view.topic
-        async let schemas = schemaPanel(of: view, for: visit.account)
-        async let usage = use(of: view, for: visit.account)
-        let retirement =
-            view.role == nil ? nil : try? await service.retirement(of: name, in: visit.environment, for: visit.account)
-        async let actions = actions(
-            on: view, isRetiring: retirement.map { Retirement.Step.watched.contains($0.step) } ?? false, visit)
-        var page = TopicPage(
-            topic: topic.name, about: topic.description, owner: topic.tenant,
-            ownerHref: view.role == nil ? nil : .team(topic.tenant),
-            contact: view.owner.flatMap { $0.contact.isEmpty ? nil : $0.contact }, tags: tags(topic),
-            isOurs: view.role != nil)
-        if view.mayEdit, !topic.tenant.isEmpty {
-            page.editHref = href(.editTopic(topic.name), in: topic.environment)
-        }
-        if view.role == nil, !topic.tenant.isEmpty {
-            page.accessHref = href(.access(to: topic.name), in: topic.environment)
-        }
-        page.retirement = retirement.flatMap { banner(for: $0, of: view, visit) }
-        page.trouble = topic.trouble.map {
-            "The cluster does not have it like this yet: \($0.reason). It is tried again."
-        }
-        if let live = view.live {
-            page.facts = live.facts
-            page.readers = live.readers.map { $0.shown(lateMilliseconds: Self.lateMilliseconds) }
-            page.settings = live.settings.sorted { $0.key < $1.key }.map { .init(setting: $0.key, set: $0.value) }
-        } else {
-            page.trouble = page.trouble ?? "The cluster does not answer now: figures and records are missing."
-        }
-        page.grants = view.access.map { $0.shown }
-        if view.showsRecords {
-            let records = try? await service.records(
-                of: name, in: visit.environment, for: visit.account, atMost: 10)
-            page.records = (records ?? []).map {
-                .init(at: TimeText($0.timestamp), key: $0.key, text: $0.value ?? "deleted")
-            }
-            page.noRecords = records == nil ? "They cannot be read now." : "There are none yet."
-        } else {
-            page.noRecords = "You see them once a program of yours may read the topic."
-        }
-        page.snippets = try await snippets(for: view, visit)
-        (page.schemas, page.usage, page.actions) = await (schemas, usage, actions)
-        return .page(PageView(topic.name, at: .topics, page))
-    }
+        let account = visit.account
+        let view = try await service.topic(try visit.part("topic"), in: visit.environment, readers: false, for: account)
+        let (topic, isLive) = (view.topic, view.live != nil)
+        async let measured = service.activity(of: topic, hourCount: Self.chartHourCount)
+        async let completeness = view.showsRecords ? completenessFact(view, for: account) : nil
+        async let cost = view.role != nil ? cost(of: topic, for: account) : nil
+        async let lineage = lineagePanel(of: view, for: account)
+        async let glimpse = isLive ? glimpse(view, for: account) : nil
+        let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
 
-    private func actions(on view: TopicView, isRetiring: Bool, _ visit: Visit) async -> [ActionView] {
-        let (topic, csrf) = (view.topic, visit.session.csrfToken)
-        guard view.role == .admin else { return [] }
-        let transfer = ActionView(
-            csrf: csrf, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
-            consequence: "Its administrators then decide who may use it. Its name stays as it is.",
-            button: "Save", href: href(.owner(of: topic.name), in: topic.environment),
-            fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
-        guard !topic.tenant.isEmpty else { return [transfer] }
-        let retire = ActionView(
-            csrf: csrf, does: "Retire the topic in steps", consequence: Self.retirementSteps,
-            button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
-        return (visit.account.isPlatformAdmin ? [transfer] : []) + (isRetiring ? [] : [retire]) + [
-            await deletion(of: topic, visit)
+        let (activity, hours) = await (measured?.activity, measured?.hours ?? [])
+        let facts = await [
+            Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
+            view.live?.retentionFact, cost?.fact,
         ]
+        let chart = Panel(
+            "Records written per hour", times: hours.map(\.start),
+            [TimeChart.Series("Records", hours.map(\.recordCount))],
+            words: Words.grouped)
+        let wide = await Stack([hours.contains { $0.recordCount > 0 } ? chart : nil, lineage, programs])
+        let narrow = await Stack([glimpse, cost?.panel])
+        let parts: [(any PageContent)?] = [
+            isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
+            topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
+            Tiles(facts.compactMap(\.self)), Stack([wide, narrow], as: .two),
+        ]
+        return topicPage(.overview, of: view, visit, Stack(parts))
     }
 
     /// Whether a topic has a record that the account may see.
@@ -140,54 +85,105 @@ extension PortalPages {
             arrivalHref: .arrival(at: topic).with("environment", visit.environment),
             topicHref: .topic(topic).with("environment", visit.environment))
     }
+
+    private func glimpse(_ view: TopicView, for account: Account) async -> TopicGlimpse {
+        let topic = view.topic
+        async let schemas = schemaPanel(of: view, for: account)
+        guard view.showsRecords else { return await TopicGlimpse(schemas: schemas) }
+        let records = try? await service.records(
+            of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
+        return await TopicGlimpse(
+            schemas: schemas,
+            records: (records ?? []).map {
+                .init(at: TimeText($0.timestamp), key: $0.key, text: String(($0.value ?? "deleted").prefix(500)))
+            }, noRecords: records == nil ? "They cannot be read now." : "There are none yet.",
+            recordsHref: href(TopicTab.records.path(of: topic.name), in: topic.environment))
+    }
+
+    private func completenessFact(_ view: TopicView, for account: Account) async -> Fact {
+        let topic = view.topic
+        var audit: TopicAudit?
+        if view.live != nil {
+            audit = await unlessSlow {
+                try await service.completeness(of: topic.name, in: topic.environment, for: account)
+            }
+        }
+        let verdict = audit?.verdict ?? Fact(unknown: "")
+        return Fact(
+            fact: "Last 24 hours", figure: verdict.figure, meaning: verdict.meaning, isWarning: verdict.isWarning,
+            detailsHref: href(.completeness(of: topic.name), in: topic.environment))
+    }
+
+    private func cost(of topic: OwnedTopic, for account: Account) async -> (fact: Fact, panel: Panel?) {
+        let monthly = await unlessSlow {
+            try await service.cost(ofTopic: topic.name, in: topic.environment, during: .current, for: account)
+        }
+        guard let monthly else { return (Fact(unknown: "Cost"), nil) }
+        var panel = Panel(title: "What it costs, and whom it serves")
+        if !topic.tenant.isEmpty { panel.link = PageLink("Costs of \(topic.tenant)", .costs(of: topic.tenant)) }
+        let (cost, money) = (monthly.value, monthly.tariff.currency.words)
+        let credit = cost.credit < 0 ? " Its owner is credited \(money(-cost.credit)) for what other teams read." : ""
+        panel.text = "\(money(cost.sum)) this month so far.\(credit)"
+        let rows = cost.users.map { user -> [TableView.Cell] in
+            let notes = [
+                user.writtenByteCount > 0 ? "wrote \(Words.size(user.writtenByteCount))" : nil,
+                user.readByteCount > 0 ? "read \(Words.size(user.readByteCount))" : nil,
+                user.payer == TenantFlow.unallocated ? "no team pays" : "\(user.payer) pays",
+            ]
+            return [
+                .init(
+                    user.application.isEmpty ? "Storage and other users" : user.application,
+                    note: notes.compactMap(\.self).joined(separator: ", ")), .init(money(user.amount)),
+            ]
+        }
+        panel.table = TableView(["Application", "Amount"], rows: rows)
+        return (Fact(fact: "Cost", figure: money(cost.sum), meaning: "this month so far"), rows.isEmpty ? nil : panel)
+    }
+}
+
+extension Fact {
+    fileprivate init(unknown fact: String) { self.init(fact: fact, figure: "–", meaning: "cannot be told now") }
+
+    fileprivate init(rateOf activity: TopicActivity?) {
+        self =
+            activity.map { Fact(fact: "Records written", figure: $0.rate, meaning: "since the previous hour began") }
+            ?? Fact(unknown: "Records written")
+    }
+
+    fileprivate init(freshnessOf activity: TopicActivity?) {
+        let time = activity?.writtenAt.map { TimeText($0) }
+        self =
+            activity == nil
+            ? Fact(unknown: "Last record")
+            : Fact(fact: "Last record", figure: time?.ago ?? "None yet", meaning: time?.exact ?? "counted every minute")
+    }
+
+    fileprivate init(readersOf activity: TopicActivity?) {
+        self =
+            activity.map {
+                Fact(
+                    fact: "Read by", figure: Words.count(Int64($0.readerCount), "application"),
+                    meaning: "in the last 7 days")
+            } ?? Fact(unknown: "Read by")
+    }
+}
+
+extension TopicActivity {
+    /// In the shortest unit of time that has at least ten records: `1,240 /s`, `36 /min`, `4 /h`.
+    var rate: String {
+        let (seconds, unit): (Int64, String) =
+            recordsPerHour >= 36_000 ? (1, "s") : recordsPerHour >= 600 ? (60, "min") : (3_600, "h")
+        return "\(Words.grouped((recordsPerHour * seconds + 1_800) / 3_600)) /\(unit)"
+    }
 }
 
 extension LiveTopic {
-    fileprivate var facts: [Fact] {
+    fileprivate var retentionFact: Fact {
         let isCompacted = settings["cleanup.policy"]?.contains("compact") ?? false
-        let kept: Fact =
-            if let retentionMilliseconds {
-                .init(
-                    fact: "Kept", figure: Words.duration(milliseconds: retentionMilliseconds),
-                    meaning: "then events are deleted")
-            } else if isCompacted {
-                .init(fact: "Kept", figure: "The latest", meaning: "event of each key, for ever")
-            } else {
-                .init(fact: "Kept", figure: "For ever", meaning: "nothing is deleted")
-            }
-        return [
-            kept, .init(fact: "Holds", figure: Words.size(byteCount), meaning: "of events now"),
-            .init(
-                fact: "Partitions", figure: "\(partitionCount)",
-                meaning: partitionCount == 1
-                    ? "one reader does all the work" : "as many readers can share the work"),
-            .init(
-                fact: "Stored", figure: replicationFactor == 1 ? "Once" : "\(replicationFactor) times",
-                meaning: replicationFactor == 1 ? "on one broker" : "on as many brokers"),
-        ]
-    }
-}
-
-extension TopicReader {
-    fileprivate func shown(lateMilliseconds: Int64) -> TopicPage.Reader {
-        let behind =
-            if recordLag == 0 {
-                "up to date"
-            } else if let timeLagMilliseconds, timeLagMilliseconds >= 1_000 {
-                "\(Words.duration(milliseconds: timeLagMilliseconds)) behind"
-            } else if let recordLag {
-                "\(Words.count(recordLag, "event")) behind"
-            } else {
-                "has not begun"
-            }
-        return .init(group: group, behind: behind, isLate: timeLagMilliseconds ?? 0 >= lateMilliseconds)
-    }
-}
-
-extension TopicAccess {
-    fileprivate var shown: TopicPage.Grant {
-        .init(
-            application: application, operation: operation.rawValue, requestHref: .request(request),
-            until: expiresAt.map(Words.date))
+        let time = retentionMilliseconds.map(RetentionText.text(milliseconds:))
+        return Fact(
+            fact: isCompacted && time != nil ? "Retention, compacted" : "Retention",
+            figure: time ?? (isCompacted ? "Compacted" : "For ever"),
+            meaning: "\(Words.size(byteCount)) in \(Words.count(Int64(partitionCount), "partition"))")
     }
 }

@@ -1,41 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
-struct TopicsView: PageContent {
-    static let template = Template("topics", PackageResources.topics_mustache)
-
-    struct Row: Sendable {
-        let href: PagePath
-        let topic, about: String
-        /// nil where the topic's name begins with it.
-        let owner: String?
-        let tags: [String]
-    }
-
-    let heading, explanation: String
-    let topics: [Row]
-    let emptyTitle, emptyHint: String
-    var previous: PagePath?
-    var following: PagePath?
-    let newHref = PagePath.newTopic
-}
-
 extension PortalPages {
-    private static let pageSize = 50
-
     var topicPages: [PageRoute] {
         [
             .get(.topics, showTopics),
-            .get(.newTopic) { .page(PageView(try await newTopicForm($0), at: .topics)) },
+            .get(.newTopic, showNewTopic),
             .post(.newTopic, createTopic),
             .get(.topic(":topic"), showTopic),
             .get(.arrival(at: ":topic")) { .part(try await arrival(at: $0.part("topic"), $0)) },
-            .get(.editTopic(":topic")) { .page(PageView(try await topicEditForm($0), at: .topics)) },
+            .get(.editTopic(":topic"), showTopicSettings),
             .post(.editTopic(":topic"), editTopic),
             .post(.deleteTopic(":topic")) { visit in
-                try await service.deleteTopic(try visit.part("topic"), in: visit.environment, by: visit.account)
+                let name = try visit.part("topic")
+                try visit.requireConfirmation(of: name)
+                try await service.deleteTopic(name, in: visit.environment, by: visit.account)
                 return .seeOther(.topics, .deleted)
             },
             .post(.owner(of: ":topic")) { visit in
@@ -43,56 +25,72 @@ extension PortalPages {
                     try visit.part("topic"), of: visit.values["team"], in: visit.environment, by: visit.account)
                 return .seeOther(href(topic), .saved)
             },
-            .get(.access(to: ":topic")) { .page(PageView(try await accessForm($0), at: .topics)) },
+            .get(.access(to: ":topic"), showTopicAccess),
             .post(.access(to: ":topic"), askForAccess),
+            .get(.promotion(of: ":topic"), showPromotion),
+            .post(.promotion(of: ":topic"), promoteTopic),
         ]
     }
 
     @Sendable private func showTopics(_ visit: Visit) async throws -> PageAnswer {
-        let (search, team) = (visit.values["search"], visit.values.filled("team"))
-        let start = max(0, Int(visit.values["from"]) ?? 0)
-        let found = try await service.topics(search: search, tenant: team, from: start, atMost: Self.pageSize)
-        let query = PagePath.topics.with("search", search).with("team", team ?? "")
-        let view = TopicsView(
-            heading: team.map { "Topics of \($0)" } ?? "Topics",
-            explanation: "What programs tell each other, in all teams.",
-            topics: found.items.map(row),
-            emptyTitle: search.isEmpty ? "There are no topics yet." : "Nothing is called “\(search)”.",
-            emptyHint: search.isEmpty
-                ? "A topic holds events of one kind, such as every paid order."
-                : "Search finds words of names, descriptions and teams from their first letters on.",
-            previous: start == 0 ? nil : query.with("from", max(0, start - Self.pageSize)),
-            following: found.next.map { query.with("from", $0) })
-        var page = PageView(view.heading, at: .topics, view)
-        page.search = search
-        return .page(page)
+        let (values, list) = (visit.values, ListQuery(visit))
+        var query = TopicQuery()
+        (query.search, query.tenant, query.environment) = (values["search"], values.filled("team"), visit.environment)
+        (query.classification, query.isMine) = (try values.classification("tag"), values.filled("mine") != nil)
+        (query.order, query.isDescending) = (TopicOrder(rawValue: list.sortKey), list.isDescending)
+        let (found, total) = try await service.catalogue(
+            query, from: list.start, atMost: list.count, for: visit.account)
+
+        let isFiltered = ["search", "team", "environment", "tag", "mine"].contains { values.filled($0) != nil }
+        let table = ListView(
+            list,
+            columns: [
+                .text("Topic", sortKey: "name"), .figure("Records", sortKey: "rate"), .figure("Size", sortKey: "size"),
+                .figure("Last record", sortKey: "written"),
+            ], rows: found.items.map(cells), total: total, filters: topicFilters(values),
+            empty: isFiltered
+                ? "No topic matches. The search finds words of names, descriptions, schema fields and tags."
+                : "There are no topics yet. A topic holds records of one kind, such as every paid order.")
+        let head = PageHead(
+            heading: query.tenant.map { "Topics of \($0)" } ?? "Topics", buttons: [PageLink("Idle and retired", .idle)],
+            mainAction: PageLink("New topic", .newTopic),
+            intro: Words.count(Int64(total), "topic") + (isFiltered ? " found." : " in all teams."))
+        return .page(PageView(head, at: .topics, [table]))
     }
 
-    private func row(_ topic: OwnedTopic) -> TopicsView.Row {
-        let owner = topic.tenant.isEmpty ? "no owner" : topic.tenant
-        return TopicsView.Row(
-            href: href(topic), topic: topic.name, about: topic.description,
-            owner: topic.name.hasPrefix("\(owner).") ? nil : owner, tags: tags(topic))
+    private func topicFilters(_ values: FormValues) -> [FormField] {
+        let tags = OwnedTopic.Classification.allCases.map { ($0.rawValue, $0.tag) }
+        var filters: [FormField] = [
+            .text("search", "Name, field or tag", values), .name("team", "Team", values, help: ""),
+            .choice("tag", "Tag", values["tag"], [("", "Any")] + tags),
+        ]
+        if service.environments.count > 1 {
+            let names = service.environments.map { ($0.name, $0.name) }
+            filters.append(.choice("environment", "Environment", values["environment"], [("", "Any")] + names))
+        }
+        return filters + [.checkbox("mine", "Only mine", isOn: values.filled("mine") != nil)]
+    }
+
+    private func cells(_ entry: CatalogueEntry) -> [TableView.Cell] {
+        let (topic, activity) = (entry.topic, entry.activity)
+        var notes = topic.description.isEmpty ? [] : [topic.description]
+        if !topic.name.hasPrefix("\(topic.tenant).") {
+            notes.append(topic.tenant.isEmpty ? "no owner" : "owned by \(topic.tenant)")
+        }
+        if !entry.matchedFields.isEmpty { notes.append("has \(entry.matchedFields.prefix(5).joined(separator: ", "))") }
+        return [
+            .init(
+                topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "), href: href(topic),
+                tags: tags(topic, isRetiring: entry.isRetiring)),
+            .init(activity.flatMap { $0.recordsPerHour > 0 ? $0.rate : nil } ?? "–"),
+            .init(activity?.byteCount.map(Words.size) ?? "–"),
+            .init(activity?.writtenAt.map { TimeText($0).ago } ?? "–"),
+        ]
     }
 
     /// The address of a topic's page. It names the environment unless that is the default one.
     func href(_ topic: OwnedTopic) -> PagePath { href(.topic(topic.name), in: topic.environment) }
 
-    func tags(_ topic: OwnedTopic) -> [String] {
-        tags(in: topic.environment) + (topic.classification == .internal ? [] : [topic.classification.tag])
-    }
-
     /// A tag with the environment's name, if the portal has more than one.
     func tags(in environment: String) -> [String] { service.environments.count > 1 ? [environment] : [] }
-}
-
-extension OwnedTopic.Classification {
-    var meaning: String {
-        switch self {
-        case .open: "Open: it may leave the company"
-        case .internal: "Internal: for everybody here"
-        case .confidential: "Confidential: for those who need it"
-        case .personal: "Personal data: about people, protected by law"
-        }
-    }
 }

@@ -4,43 +4,66 @@ internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
 internal import Tenancy
+internal import Text
 
 extension APIServer {
     var topicRoutes: [Route] {
         [
             Route(
-                .get, "topics", "The catalogue of topics", .account, query: [.search, .tenant, .cursor, .limit],
-                use: topics),
+                .get, "topics", "The catalogue of topics", .account,
+                query: [.search, .tenant, .mine, .classification, .onlyEnvironment, .topicOrder] + .paging,
+                use: topics
+            ).offered(on: .topics, by: "topic search"),
             Route(
                 .post, "tenants/{tenant}/topics", "Create a topic, or ask for one outside the guardrails", .developer,
-                use: createTopic),
+                use: createTopic
+            ).offered(on: .newTopic, by: "apply"),
             Route(
                 .post, "tenants/{tenant}/topics/check", "What stands against a topic; nothing is created", .developer,
-                use: checkTopic),
+                use: checkTopic
+            ).offered(on: .newTopic, by: "plan"),
             Route(
                 .get, "topics/{topic}", "One topic, as people and its cluster know it", .account, query: [.environment],
-                use: topic),
+                use: topic
+            ).offered(on: .topic(":topic"), .editTopic(":topic"), .access(to: ":topic"), by: "export"),
             Route(
                 .patch, "topics/{topic}", "Change a topic", .developer, query: [.environment], isVersioned: true,
-                use: editTopic),
+                use: editTopic
+            ).offered(on: .editTopic(":topic"), by: "apply"),
             Route(
                 .post, "topics/{topic}/check", "What stands against a change of a topic; nothing is changed",
                 .developer,
-                query: [.environment], use: checkEdit),
+                query: [.environment], use: checkEdit
+            ).offered(on: .editTopic(":topic"), by: "plan"),
+            Route(
+                .post, "topics/{topic}/promotion", "Bring a topic and its schemas to another environment", .developer,
+                query: [.environment], use: promote
+            ).offered(on: .promotion(of: ":topic"), by: "topic promote"),
+            Route(
+                .post, "topics/{topic}/promotion/check", "What a promotion would do; nothing is changed", .developer,
+                query: [.environment], use: checkPromotion
+            ).offered(on: .promotion(of: ":topic"), by: "topic promote"),
             Route(
                 .put, "topics/{topic}/owner", "Say whose a topic is that the cluster has", .platformAdmin,
-                query: [.environment], use: adoptTopic),
+                query: [.environment], use: adoptTopic
+            ).offered(on: .owner(of: ":topic"), by: "apply"),
             Route(
                 .delete, "topics/{topic}", "Delete a topic with its records", .admin, query: [.environment],
-                isVersioned: true, use: deleteTopic),
+                isVersioned: true, use: deleteTopic
+            ).offered(on: .deleteTopic(":topic"), by: "topic delete"),
         ]
     }
 
     private func topics(_ call: Call) async throws -> OK<List<TopicItem>> {
         let (start, count) = try call.page()
-        let page = try await service.topics(
-            search: call.query(.search) ?? "", tenant: call.query(.tenant), from: start, atMost: count)
-        return OK(List(page, TopicItem.init))
+        var query = TopicQuery()
+        (query.search, query.tenant) = (call.query(.search) ?? "", call.query(.tenant))
+        (query.environment, query.isMine) = (call.query(.onlyEnvironment), try call.flag(.mine))
+        query.classification = try call.choice(OwnedTopic.Classification.self, .classification)
+        query.order = try call.choice(TopicOrder.self, .topicOrder)
+        query.isDescending = query.order ?? .name != .name
+        let page = try await service.catalogue(query, from: start, atMost: count, for: call.account).page
+        return OK(List(page, TopicItem.init(listed:)))
     }
 
     private func createTopic(
@@ -70,6 +93,9 @@ extension APIServer {
     private func topic(_ call: Call) async throws -> OK<TopicDetails> {
         let view = try await service.topic(call.path("topic"), in: call.query(.environment), for: call.account)
         var details = TopicDetails(view)
+        var activity = await service.activity(of: view.topic)?.activity
+        activity?.byteCount = view.live?.byteCount
+        (details.activity, details.isRetiring) = (activity.map(ActivityView.init), view.isRetiring ? true : nil)
         details.unmatchedMaskedFields = await unmatchedMasks(of: view.topic, for: call)
         return OK(details, version: try view.topic.version())
     }
@@ -94,6 +120,22 @@ extension APIServer {
         return OK(TopicCheck(violations: violations.map(ViolationView.init)))
     }
 
+    private func promote(_ call: Call, _ wish: PromotionWish) async throws -> Either<
+        OK<PromotionView>, Accepted<PromotionView>
+    > {
+        // A promotion makes several changes and can be repeated as it is, so it takes no idempotency key.
+        let (preview, request) = try await service.promote(
+            call.path("topic"), in: call.query(.environment), to: wish.to, reason: wish.reason, by: call.account)
+        let view = PromotionView(preview, request: request?.id)
+        return request == nil ? .first(OK(view)) : .second(Accepted(view))
+    }
+
+    private func checkPromotion(_ call: Call, _ wish: PromotionWish) async throws -> OK<PromotionView> {
+        let preview = try await service.previewPromotion(
+            of: call.path("topic"), in: call.query(.environment), to: wish.to, by: call.account)
+        return OK(PromotionView(preview, request: nil))
+    }
+
     private func adoptTopic(_ call: Call, _ adoption: Adoption) async throws -> OK<TopicItem> {
         let topic = try await call.service.adoptTopic(
             call.path("topic"), of: adoption.tenant, in: call.query(.environment), by: call.account)
@@ -108,6 +150,44 @@ extension APIServer {
     }
 }
 
+extension Parameter {
+    fileprivate static let mine = Parameter(
+        name: "mine", meaning: "Only what my tenants own", schema: ["type": "boolean"])
+    fileprivate static let classification = Parameter(
+        "classification", OwnedTopic.Classification.self, meaning: "Only topics of this classification")
+    fileprivate static let onlyEnvironment = Parameter(
+        name: "environment", meaning: "Only topics of this cluster; absent: of all")
+    fileprivate static let topicOrder = Parameter(
+        "sort", TopicOrder.self, meaning: "By name, or with the highest rate, size or time of the last write first")
+}
+
+extension Call {
+    /// False if the query does not have the parameter.
+    func flag(_ parameter: Parameter) throws -> Bool {
+        guard let flag = Bool(query(parameter)?.lowercased() ?? "false") else {
+            throw Problem(field: parameter.name, "has to be true or false", validValue: "true")
+        }
+        return flag
+    }
+}
+
+extension ActivityView {
+    fileprivate init(_ activity: TopicActivity) {
+        self.init(
+            recordsPerHour: activity.recordsPerHour, lastWrittenAt: activity.writtenAt.map(Moment.init),
+            readers: activity.readerCount, sizeBytes: activity.byteCount)
+    }
+}
+
+extension PromotionView {
+    fileprivate init(_ preview: PromotionPreview, request: String?) {
+        self.init(
+            topic: preview.source.name, from: preview.source.environment, to: preview.target, creates: preview.isNew,
+            changes: preview.changes.map { Change(field: $0.field, from: $0.from, to: $0.to) },
+            violations: preview.violations.map(ViolationView.init), request: request)
+    }
+}
+
 extension NewTopic {
     var plan: TopicPlan {
         var plan = TopicPlan(name: name)
@@ -116,6 +196,7 @@ extension NewTopic {
         plan.description = description ?? ""
         plan.classification = classification ?? plan.classification
         plan.maskedFields = maskedFields ?? []
+        plan.reason = reason
         return plan
     }
 }
@@ -142,6 +223,12 @@ extension TopicChange {
 }
 
 extension TopicItem {
+    fileprivate init(listed entry: CatalogueEntry) {
+        self.init(entry.topic)
+        (activity, isRetiring) = (entry.activity.map(ActivityView.init), entry.isRetiring ? true : nil)
+        matchedFields = entry.matchedFields.isEmpty ? nil : entry.matchedFields
+    }
+
     fileprivate init(_ topic: OwnedTopic) {
         self.init(
             name: topic.name, tenant: topic.tenant, owner: topic.tenant, description: topic.description,

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Governance
+internal import Metering
+internal import PortalAPI
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+internal import Synchronization
+internal import Tenancy
+internal import Text
+internal import UsageStore
+internal import WireProtocol
+
+extension Job {
+    /// Keeps the activity of all topics in memory, after each report of usage.
+    package static let topicActivity = Job.following("activity") { environment in
+        // The job that follows the usage logs why it cannot be read.
+        try? await environment.usage.read { try $0.span()?.upperBound.rawValue }
+    } update: { _, environment in
+        try await environment.measureActivity()
+    }
+
+    /// Copies the names of schemas' fields into rows, after each change in the registry.
+    package static let topicFields = Job.following("fields") { environment in
+        try await environment.admin.describeTopics([RegistryRecord.topic]).first?.partitions.first?.highWatermark
+            .rawValue
+    } update: { worker, environment in
+        try await worker.copyFields(from: environment)
+    }
+
+    /// A job that runs `update` whenever `position` has changed. After a run it rests twenty times as long, up to a
+    /// minute.
+    ///
+    /// - Parameter position: Nil while there is nothing to follow.
+    private static func following(
+        _ name: String, position: @escaping @Sendable (ClusterEnvironment) async throws -> Int64?,
+        update: @escaping @Sendable (PortalWorker, ClusterEnvironment) async throws -> Void
+    ) -> Job {
+        inEachEnvironment { worker, environment in
+            var done: Int64?
+            await worker.repeating(name, seconds: 2) {
+                try await worker.awaitFirstAccount()
+                guard environment.health.answers, let now = try await position(environment), now != done else { return }
+                let start = ContinuousClock.now
+                try await update(worker, environment)
+                done = now
+                try await Task.sleep(for: min(start.duration(to: .now) * 20, .seconds(60)))
+            }
+        }
+    }
+}
+
+extension ClusterEnvironment {
+    fileprivate func measureActivity() async throws {
+        let topics = try await admin.topics().filter { !TopicNamespace.isPlatform($0.name) }
+        let measured = try await usage.read { [name, now = Timestamp.now] rows in
+            var measured: [String: (id: TopicID, activity: TopicActivity)] = [:]
+            for topic in topics {
+                var activity = try rows.activity(of: MeteredTopic(topic.name, topic.topicID), at: now)
+                activity.byteCount = topic.byteCount < 0 ? nil : topic.byteCount
+                measured[OwnedTopic.id(name, topic.name)] = (topic.topicID, activity)
+            }
+            return measured
+        }
+        activityMemory.topics.withLock { $0 = measured }
+    }
+
+    /// The latest versions of the subjects of keys and values, by the name of their topic.
+    fileprivate func latestSchemas() async throws -> [String: [SchemaVersion]] {
+        let pageSize = 500
+        var versions: [SchemaVersion] = []
+        while true {
+            let query = [("latestOnly", "true"), ("offset", "\(versions.count)"), ("limit", "\(pageSize)")]
+            let page = try JSONFields.elements(of: await registry.call("GET", ["schemas"], query: query))
+            versions += try page.map { try SchemaVersion($0) }
+            if page.count < pageSize { break }
+        }
+        return Dictionary(grouping: versions.filter(\.subject.isOfRecordPart)) { $0.subject.topic() }
+    }
+
+    /// The names that a schema has in its own text. Those of its references may be hidden from its readers.
+    fileprivate func fieldNames(of version: SchemaVersion) async throws -> [String] {
+        let schema: ParsedSchema
+        do {
+            schema = try await registry.parse(version.definition, in: version.subject.context)
+        } catch is ParseError {
+            // An import can store such a schema. Its page says what is wrong with it.
+            return []
+        }
+        let names = Set((SchemaOutline(of: schema).paths ?? []).joined())
+        return names.filter { version.definition.references.isEmpty || version.definition.text.contains($0) }
+    }
+}
+
+extension SubjectName {
+    fileprivate var isOfRecordPart: Bool { RecordPart.allCases.contains { $0.subject(of: topic()) == self } }
+}
+
+extension PortalWorker {
+    fileprivate func copyFields(from environment: ClusterEnvironment) async throws {
+        let rows = try await store.read { try $0.all(TopicFields.self, where: "environment", is: environment.name) }
+        var outdated = Dictionary(rows.map { ($0.id, $0) }) { $1 }
+        var changed: [TopicFields] = []
+        for (topic, versions) in try await environment.latestSchemas() {
+            let schemas = versions.map(\.id.rawValue).sorted()
+            guard outdated.removeValue(forKey: OwnedTopic.id(environment.name, topic))?.schemas != schemas else {
+                continue
+            }
+            var names: Set<String> = []
+            for version in versions { names.formUnion(try await environment.fieldNames(of: version)) }
+            changed.append(TopicFields(of: topic, in: environment.name, schemas: schemas, names: names))
+        }
+        var edits = (changed.map { (row: $0, isGone: false) } + outdated.values.map { ($0, true) })[...]
+        while !edits.isEmpty {
+            // A row can have tens of kilobytes, so the batches are small.
+            let batch = Array(edits.prefix(20))
+            edits = edits.dropFirst(batch.count)
+            try await store.change { draft in
+                for (row, isGone) in batch { if isGone { draft.delete(row) } else { draft.put(row) } }
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+// What the forms that create and change a topic share. A field has the name that refusals use for it.
+
+extension FormField {
+    /// The settings that have a field of their own, or that follow from the owner.
+    static let separateSettings = ["retention.ms", "cleanup.policy", "myelin.owner"]
+
+    static func catalogueFields(_ values: FormValues) -> [FormField] {
+        [
+            .text("description", "What is in it?", values, help: "Others find the topic by this."),
+            .choice(
+                "classification", "How carefully must it be treated?", values.filled("classification") ?? "internal",
+                OwnedTopic.Classification.allCases.map { ($0.rawValue, $0.meaning) }),
+        ]
+    }
+
+    static func clusterFields(_ values: FormValues, isNew: Bool) -> [FormField] {
+        var policies = [
+            ("delete", "Delete records when the retention is over"),
+            ("compact", "Compact: keep the latest record of each key for ever"),
+            ("compact,delete", "Compact, and delete when the retention is over"),
+        ]
+        if !policies.contains(where: { $0.0 == values["cleanup.policy"] }) {
+            policies.insert(("", isNew ? "As is usual here" : "Neither delete nor compact"), at: 0)
+        }
+        var others = FormField.long(
+            "settings", "Other settings", values,
+            help: "One on each line, by Kafka’s names: compression.type=zstd, retention.bytes=10GiB.", isOptional: true)
+        others.isCode = true
+        return [
+            .text(
+                "retention.ms", "Retention", values,
+                help: "Such as 7 days, 36 hours or “for ever”. Empty: as is usual here."),
+            .choice("cleanup.policy", "Cleanup", values["cleanup.policy"], policies),
+            .text(
+                "partitions", "Partitions", values,
+                help: "As many members of a consumer group can share the reading. "
+                    + (isNew ? "Empty: as many as is usual here." : "Their number can only grow.")), others,
+        ]
+    }
+}
+
+extension FormValues {
+    func classification(_ field: String = "classification") throws -> OwnedTopic.Classification? {
+        guard let word = filled(field) else { return nil }
+        guard let classification = OwnedTopic.Classification(rawValue: word.lowercased()) else {
+            throw TenancyRefusal.invalid(
+                field: field, "has to be open, internal, confidential or personal", validValue: "")
+        }
+        return classification
+    }
+
+    func partitionCount() throws -> Int32? {
+        try number("partitions", unit: "partitions", in: 1...10_000, else: "has to be a whole number from 1 to 10,000")
+            .map { Int32($0) }
+    }
+
+    /// The lines of the field "settings". Times and sizes may have a unit.
+    func otherSettings() throws -> [String: String] {
+        var settings: [String: String] = [:]
+        for line in self["settings"].split(whereSeparator: \.isNewline) where !line.allSatisfy(\.isWhitespace) {
+            func refusal(_ rule: String) -> TenancyRefusal { .invalid(field: "settings", rule, validValue: "") }
+            let parts = line.split(maxSplits: 1, omittingEmptySubsequences: false) { "=:".contains($0) }
+                .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+            guard parts.count == 2 else { throw refusal("“\(line)” has to be written name=value") }
+            let (name, text) = (parts[0].lowercased(), parts[1].filter { !$0.isWhitespace })
+            guard !FormField.separateSettings.contains(name) else {
+                throw refusal("“\(name)” cannot be set in this field")
+            }
+            let number =
+                name.hasSuffix(".ms") ? DurationText.parse(text) : name.hasSuffix(".bytes") ? SizeText.parse(text) : nil
+            guard settings.updateValue(number.map { "\($0)" } ?? parts[1], forKey: name) == nil else {
+                throw refusal("“\(name)” is there twice")
+            }
+        }
+        return settings
+    }
+
+    /// The text of a field with several lines, on one.
+    func oneLine(_ name: String) -> String { self[name].split(whereSeparator: \.isNewline).joined(separator: " ") }
+}
+
+extension FormView {
+    /// Shows a broken rule beside its field, in that field's unit.
+    mutating func note(_ violation: TopicViolation) {
+        if violation.field == "retention.ms" {
+            note(violation.advice, at: violation.field, remedy: RetentionText.rewriting(violation.validValue))
+        } else if violation.field.contains("."), violation.field != "cleanup.policy" {
+            note("the setting \(violation.advice)", at: "settings")
+        } else {
+            note(violation.advice, at: violation.field, remedy: violation.validValue)
+        }
+    }
+}
+
+extension TopicViolation {
+    /// The message without its leading topic and policy names, which add nothing beside a form's field.
+    var advice: String { Words.rule(message.split(separator: "': ", maxSplits: 1).last.map { String($0) } ?? message) }
+}
+
+extension Words {
+    /// A policy's message, with a retention in the words of the forms.
+    static func rule(_ message: String) -> String {
+        message.contains("retention.ms is ") ? RetentionText.rewriting(message) : message
+    }
+
+    /// A setting of a topic and its value, as the forms call them.
+    static func setting(_ name: String, _ value: String) -> (name: String, value: String) {
+        let names = [
+            "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
+            "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
+        ]
+        let milliseconds = name == "retention.ms" ? Int64(value) : nil
+        return (
+            names[name] ?? (name.contains(".") ? name : name.prefix(1).uppercased() + name.dropFirst()),
+            milliseconds.map(RetentionText.text(milliseconds:)) ?? value
+        )
+    }
+}
+
+extension OwnedTopic.Classification {
+    var meaning: String {
+        switch self {
+        case .open: "Open: it may leave the company"
+        case .internal: "Internal: for everybody here"
+        case .confidential: "Confidential: for those who need it"
+        case .personal: "Personal data: about people, protected by law"
+        }
+    }
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+internal import Usage
+
+// The tab Settings.
+extension PortalPages {
+    /// The most applications and topics that the delete action names.
+    private static let affectedCountMax = 10
+
+    @Sendable func showTopicSettings(_ visit: Visit) async throws -> PageAnswer {
+        let view = try await memberView(visit)
+        var form = try settingsForm(view, FormValues(of: view), visit)
+        let unmatched = await service.unmatchedMasks(of: view.topic, for: visit.account)
+        if !unmatched.isEmpty {
+            form.note(
+                "no field of the schema matches \(unmatched.joined(separator: ", ")), so this hides nothing",
+                at: "maskedFields")
+        }
+        return await settingsPage(view, form, visit)
+    }
+
+    @Sendable func editTopic(_ visit: Visit) async throws -> PageAnswer {
+        let view = try await memberView(visit)
+        let (name, environment) = (view.topic.name, view.topic.environment)
+        var form = try settingsForm(view, visit.values, visit)
+        do {
+            let edit = try TopicEdit(visit.values, of: view)
+            let violations = try await service.violations(of: edit, to: name, in: environment, by: visit.account)
+            for violation in violations { form.note(violation) }
+            form.summary = violations.isEmpty ? edit.summary(of: view) : "This cannot be saved."
+            if violations.isEmpty, !visit.isPreview {
+                _ = try await service.updateTopic(name, in: environment, edit, by: visit.account)
+                return .seeOther(href(.editTopic(name), in: environment), .saved)
+            }
+        } catch let refusal as TenancyRefusal {
+            if case .forbidden = refusal { throw refusal }
+            RequestTrail.note { $0.refusal = refusal }
+            form.note(refusal)
+            form.summary = "This cannot be saved."
+        }
+        return await settingsPage(view, form, visit)
+    }
+
+    private func memberView(_ visit: Visit) async throws -> TopicView {
+        let view = try await service.topic(
+            try visit.part("topic"), in: visit.environment, readers: false, for: visit.account)
+        guard view.role != nil else { throw TenancyRefusal.forbidden(needs: "a role in tenant '\(view.topic.tenant)'") }
+        return view
+    }
+
+    private func settingsForm(_ view: TopicView, _ values: FormValues, _ visit: Visit) throws -> FormView {
+        let masked = FormField.text(
+            "maskedFields", "Fields that the portal hides", values,
+            help: "Names or paths, with commas between them, for example email, customer.phone.")
+        var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
+        // Where the cluster has just stopped answering, the form keeps what was typed for it.
+        if let seen = try view.live.map({ try view.topic.with($0).version() }) ?? values.filled("seen") {
+            let fields = FormField.clusterFields(values, isNew: false) + [.hidden("seen", seen)]
+            groups.append(FormView.Group(title: "In the cluster", fields: fields))
+        }
+        var form = FormView(
+            heading: "", action: href(.editTopic(view.topic.name), in: view.topic.environment),
+            csrf: visit.session.csrfToken, groups: groups, isLive: true,
+            summary: "Nothing is changed before you save.", submit: "Save")
+        form.isPart = true
+        return form
+    }
+
+    private func settingsPage(_ view: TopicView, _ form: FormView, _ visit: Visit) async -> PageAnswer {
+        let actions = await actions(on: view, visit)
+        let side: [(any PageContent)?] = [
+            actions.isEmpty ? nil : Panel("The end of the topic, or a new owner", actions),
+            view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
+        ]
+        let reading = Stack([Callout("Developers and administrators of the team can change these.")] + side)
+        return topicPage(.settings, of: view, visit, view.mayEdit ? Stack([form, Stack(side)], as: .two) : reading)
+    }
+
+    private func actions(on view: TopicView, _ visit: Visit) async -> [ActionView] {
+        let topic = view.topic
+        guard view.role == .admin else { return [] }
+        guard !topic.tenant.isEmpty else { return [transfer(of: topic, visit)] }
+        let retire = ActionView(
+            csrf: visit.session.csrfToken, does: "Retire the topic in steps", consequence: Self.retirementSteps,
+            button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
+        return (visit.account.isPlatformAdmin ? [transfer(of: topic, visit)] : []) + (view.isRetiring ? [] : [retire])
+            + [await deletion(of: topic, visit)]
+    }
+
+    func transfer(of topic: OwnedTopic, _ visit: Visit) -> ActionView {
+        ActionView(
+            csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
+            consequence: "Its administrators then decide who may use it. Its name stays as it is.", button: "Save",
+            href: href(.owner(of: topic.name), in: topic.environment),
+            fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
+    }
+
+    /// The action that deletes a topic, with what would break.
+    private func deletion(of topic: OwnedTopic, _ visit: Visit) async -> ActionView {
+        let impact = await unlessSlow {
+            try await service.impact(of: topic.name, in: topic.environment, for: visit.account)
+        }
+        let affected = impact?.sentences(about: topic.name) ?? []
+        let outlook =
+            impact == nil
+            ? "Who would break cannot be told now."
+            : affected.isEmpty ? "No application was seen using it." : "These would break:"
+        let omittedCount = affected.count - Self.affectedCountMax
+        return ActionView(
+            csrf: visit.session.csrfToken, does: "Delete the topic",
+            consequence:
+                "All its records and schemas are gone for everybody, and nobody can bring them back. \(outlook)",
+            button: "Delete \(topic.name)", href: href(.deleteTopic(topic.name), in: topic.environment),
+            isDanger: true,
+            affected: affected.prefix(Self.affectedCountMax) + (omittedCount > 0 ? ["and \(omittedCount) more"] : []),
+            fields: [.confirmation(of: topic.name)])
+    }
+}
+
+extension TopicImpact {
+    fileprivate func sentences(about topic: String) -> [String] {
+        func sentence(_ seen: SeenLink, _ verb: String) -> String {
+            let contact = tenants.first { $0.name == seen.userTenant && !$0.contact.isEmpty }?.contact
+            let object = seen.edge.topic == topic ? "it" : seen.edge.topic
+            return "\(seen.userName), which \(verb) \(object) \(TimeText(seen.edge.lastSeen).ago)"
+                + (contact.map { " (ask in \($0))" } ?? "")
+        }
+        return consumers.map { sentence($0, "read") } + producers.map { sentence($0, "wrote") }
+            + topics.map { "the topic \($0.edge.topic), which \($0.userName) writes" }
+    }
+}
+
+extension LiveTopic {
+    /// In the order of the form's choices, whatever the order in the cluster.
+    fileprivate var cleanupPolicy: String {
+        ["compact", "delete"].filter { settings["cleanup.policy"]?.contains($0) == true }.joined(separator: ",")
+    }
+
+    fileprivate var otherSettings: [String: String] {
+        settings.filter { ownSettings.contains($0.key) && !FormField.separateSettings.contains($0.key) }
+    }
+
+    fileprivate var settingsPanel: Panel {
+        let rows = settings.sorted(by: <).map { name, value -> [TableView.Cell] in
+            [
+                .init(name, note: ownSettings.contains(name) ? "set on this topic" : nil, isCode: true),
+                .init(value, isCode: true),
+            ]
+        }
+        return Panel(
+            title: "All settings, by Kafka’s names",
+            text:
+                "\(Words.count(Int64(partitionCount), "partition")) of \(Words.count(Int64(replicationFactor), "replica")).",
+            table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows), isFolded: true)
+    }
+}
+
+extension FormValues {
+    /// The form as the topic is now.
+    fileprivate init(of view: TopicView) {
+        self.init("")
+        (self["description"], self["classification"]) = (view.topic.description, view.topic.classification.rawValue)
+        self["maskedFields"] = view.topic.maskedFields.joined(separator: ", ")
+        guard let live = view.live else { return }
+        (self["partitions"], self["cleanup.policy"]) = ("\(live.partitionCount)", live.cleanupPolicy)
+        self["retention.ms"] = Words.setting("retention.ms", live.settings["retention.ms"] ?? "").value
+        self["settings"] = live.otherSettings.sorted(by: <).map { "\($0)=\($1)" }.joined(separator: "\n")
+    }
+}
+
+extension TopicEdit {
+    /// Has only those of the cluster's settings that differ from the form's.
+    fileprivate init(_ values: FormValues, of view: TopicView) throws {
+        self.init()
+        (description, classification) = (values["description"], try values.classification())
+        maskedFields = values["maskedFields"].split { ",;".contains($0) }
+            .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
+        guard let seen = values.filled("seen") else { return }
+        guard let live = view.live else { throw TenancyRefusal.conflict("the cluster does not answer now") }
+        guard try seen == view.topic.with(live).version() else {
+            throw TenancyRefusal.conflict(
+                "somebody has changed the topic since you opened this page. Open it anew to see how, or save again to overwrite that"
+            )
+        }
+        if let count = try values.partitionCount(), count != live.partitionCount {
+            guard count > live.partitionCount else {
+                throw TenancyRefusal.invalid(
+                    field: "partitions", "their number can only grow", validValue: "\(live.partitionCount)")
+            }
+            partitionCount = count
+        }
+        // An empty value restores the default of a setting whose line was removed.
+        settings = live.otherSettings.mapValues { _ in "" }.merging(try values.otherSettings()) { $1 }
+            .filter { $0.value != live.otherSettings[$0.key] ?? "" }
+        let shown = FormValues(of: view)
+        if values["cleanup.policy"] != shown["cleanup.policy"] { settings["cleanup.policy"] = values["cleanup.policy"] }
+        if values["retention.ms"] != shown["retention.ms"] {
+            settings["retention.ms"] =
+                try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" } ?? ""
+            try values.requireRetentionApplies(settings["retention.ms"])
+        }
+    }
+
+    fileprivate func summary(of view: TopicView) -> String {
+        var sentences = settings.sorted(by: <).map { name, value in
+            let (label, new) = Words.setting(name, value)
+            return "\(label) becomes \(value.isEmpty ? "what is usual here" : new)."
+        }
+        if let new = settings["retention.ms"].flatMap({ Int64($0) }), new >= 0,
+            new < view.live?.retentionMilliseconds ?? .max
+        {
+            sentences.append("Older records are deleted for good.")
+        }
+        if let policy = settings["cleanup.policy"] {
+            sentences.append(
+                policy.contains("compact")
+                    ? "Records need a key, and all but the latest of each key are deleted for good."
+                    : "Records older than the retention are deleted for good.")
+        }
+        if let partitionCount {
+            sentences.append(
+                "It gets \(partitionCount) partitions for good, and new records of a key may go to another one.")
+        }
+        return sentences.isEmpty ? "Nothing changes in the cluster." : sentences.joined(separator: " ")
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The names of the fields in a topic's latest schemas, by which the search finds the topic.
+///
+/// A job copies them from the registry, which remains the only source of schemas.
+public struct TopicFields: Row, Equatable {
+    public static let kind = "topic-fields"
+    private static let nameCountMax = 1_000
+
+    /// That of the `OwnedTopic`.
+    public var id: String
+    public var environment: String
+    /// The registry's ids of the schemas that the names are from, ascending.
+    public var schemas: [Int32]
+    /// Sorted.
+    public var names: [String]
+    /// The later words of the names in camel case, which the search would not find by themselves.
+    public var parts: [String]
+
+    public init(of topic: String, in environment: String, schemas: [Int32], names: Set<String>) {
+        (id, self.environment, self.schemas) = (OwnedTopic.id(environment, topic), environment, schemas)
+        self.names = Array(names.filter { $0.utf8.count <= 200 }.sorted().prefix(Self.nameCountMax))
+        parts = Set(self.names.flatMap(Self.laterWords)).sorted()
+    }
+
+    /// The names that have a word which begins with one of `words`.
+    public func names(matching words: [String]) -> [String] {
+        names.filter { name in
+            (TopicSearch.words(of: name) + Self.laterWords(of: name)).contains { words.contains(where: $0.hasPrefix) }
+        }
+    }
+
+    /// `customerPostCode` gives `postcode` and `code`.
+    private static func laterWords(of name: String) -> [String] {
+        zip(name, name.indices.dropFirst()).filter { $0.isLowercase && name[$1].isUppercase }
+            .map { name[$1...].lowercased() }
+    }
+}
+
+/// What a person has typed to find a topic.
+public struct TopicSearch: Sendable {
+    /// Each word costs a query.
+    private static let wordCountMax = 8
+
+    /// In small letters. A topic has to match each of them.
+    public let words: [String]
+
+    public init(_ text: String) { words = Array(Self.words(of: text).prefix(Self.wordCountMax)) }
+
+    /// The classification whose tag `word` is a part of. "data" stands for one only beside "personal".
+    public func classification(namedBy word: String) -> OwnedTopic.Classification? {
+        OwnedTopic.Classification.allCases.first {
+            words.contains($0.rawValue) && Self.words(of: $0.tag).contains(word)
+        }
+    }
+
+    fileprivate static func words(of text: String) -> [String] {
+        text.lowercased().split { !$0.isLetter && !$0.isNumber }.map(String.init)
+    }
+}
