@@ -100,7 +100,7 @@ def test_a_transfer_is_made_on_the_page_shows_on_the_applications_and_outlasts_a
     pay, shop = Team(portal, "pay"), Team(portal, "shop")
     former, new, topic = pay.application("app"), shop.application("app"), pay.topic("gift")
     pages = Pages(portal.address, portal.administrator)
-    pages.submit(f"/topics/{topic}", f"/topics/{topic}/owner", team=shop.name)
+    pages.submit(f"/topics/{topic}/edit", f"/topics/{topic}/owner", team=shop.name)
     for application, right in ((former, f"only as {shop.name} grants it"), (new, "write and read")):
         assert f"{topic}</a></th><td>{right}" in pages.text(f"/applications/{application.name}")
 

@@ -166,11 +166,12 @@ def test_an_empty_page_teaches(portal, browser):
 
 def test_a_topic_shows_who_uses_it_and_who_would_break(company, browser):
     browser.sign_in(company.shop.account)
-    for text in ("These would break", "24 hours are complete:", f"{company.reports.name} pays", "200 events in 30 days"):
+    for text in ("every record is stored", f"{company.reports.name} pays", "200 records in 30 days"):
         browser.reload_until(f"topics/{company.topic}", text)
     assert browser.run("document.querySelector('.lineage').ariaLabel") == (
         f"{company.topic} is written by {company.writer.name}, and read by {company.reader.name}.")
     assert MARKUP in browser.run("document.querySelector('.lineage').textContent")
+    browser.reload_until(f"topics/{company.topic}/edit", "These would break")
     browser.click("=Delete the topic", loads=False)
     assert f"{company.reader.name}, which read it" in browser.text(".reasons")
 
@@ -214,6 +215,7 @@ def test_an_idle_topic_is_retired_kept_deleted_and_restored(portal, browser):
     assert "kept it" in browser.text(".banner")
 
     # Looking at the topic's page is not a use.
+    browser.click("=Settings")
     browser.click("=Retire the topic in steps", loads=False)
     browser.click(f"=Retire {topic}")
     assert browser.run(CHECK) == []

@@ -165,6 +165,6 @@ def test_the_pages_lead_to_a_first_event(secure, tmp_path):
         for language in ("kcat", "Python"):
             done = run(snippet(browser, language), language, tmp_path)
             assert done.returncode == 0, done.stderr
-        browser.wait_for("#arrival", "Your event has arrived: hello from tickets.office")
+        browser.wait_for("#arrival", "Your record has arrived: hello from tickets.office")
     finally:
         browser.close()

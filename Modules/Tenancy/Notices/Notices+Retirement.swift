@@ -6,10 +6,7 @@ extension Draft {
     /// Tells a topic's owner and its users of the step that its retirement has reached.
     mutating func tell(about retirement: Retirement) throws {
         let topic = Notice.Topic(environment: retirement.environment, name: retirement.topic, tenant: retirement.tenant)
-        let forUsers =
-            retirement.step == .asked
-            ? "Team '\(retirement.tenant)' may retire topic '\(retirement.topic)'. Any use of it ends the retirement."
-            : retirement.summary
+        let forUsers = retirement.summaryForUsers
         for (audience, text) in [(Audience.team(retirement.tenant), retirement.summary), (.topicUsers, forUsers)] {
             let notice = Notice(
                 .retirementChanged, key: "retirement/\(OwnedTopic.id(topic.environment, topic.name))", to: audience,

@@ -134,9 +134,6 @@ extension Completeness.Verdict {
 }
 
 extension TopicAudit {
-    /// The verdict and the freshness, for the topic's page.
-    var summary: String { "The last 24 hours are \(verdict.figure.lowercased()): \(verdict.meaning)." }
-
     /// The worst that is known: a gap, a used-up objective, or replicas that are out of sync.
     var verdict: Fact {
         func warning(_ figure: String, _ meaning: String) -> Fact {

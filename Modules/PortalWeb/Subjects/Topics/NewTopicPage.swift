@@ -34,6 +34,7 @@ extension PortalPages {
             }
         }
         for violation in violations { form.note(violation) }
+        RequestTrail.note { $0.refusal = violations.first?.refusal }
         if lacksReason, !visit.isPreview { form.note("say why the topic needs an exception", at: "reason") }
         form.summary = "The topic cannot be created like this."
         if isPossible {

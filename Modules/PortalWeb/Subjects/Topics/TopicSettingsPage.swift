@@ -30,6 +30,7 @@ extension PortalPages {
             let edit = try TopicEdit(visit.values, of: view)
             let violations = try await service.violations(of: edit, to: name, in: environment, by: visit.account)
             for violation in violations { form.note(violation) }
+            RequestTrail.note { $0.refusal = violations.first?.refusal }
             form.summary = violations.isEmpty ? edit.summary(of: view) : "This cannot be saved."
             if violations.isEmpty, !visit.isPreview {
                 _ = try await service.updateTopic(name, in: environment, edit, by: visit.account)
