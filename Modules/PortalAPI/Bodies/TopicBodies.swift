@@ -147,7 +147,7 @@ package struct TopicItem: APIBody {
     /// The masked fields that match no field of the latest schemas; absent if there are none, and in lists.
     package var unmatchedMaskedFields: [String]?
     /// Only in lists, and absent until the topic has been measured.
-    package var activity: ActivityView?
+    package var activity: TopicActivityView?
     /// Only in lists, and absent unless the topic is being retired.
     package var isRetiring: Bool?
     /// The fields of its schemas that a search has matched; absent if there are none.
@@ -156,7 +156,7 @@ package struct TopicItem: APIBody {
     package init(
         name: String, tenant: String, owner: String, description: String, classification: OwnedTopic.Classification,
         environment: String, state: ProvisioningState, unmatchedMaskedFields: [String]? = nil,
-        activity: ActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil
+        activity: TopicActivityView? = nil, isRetiring: Bool? = nil, matchedFields: [String]? = nil
     ) {
         (self.activity, self.isRetiring, self.matchedFields) = (activity, isRetiring, matchedFields)
         self.unmatchedMaskedFields = unmatchedMaskedFields
@@ -180,7 +180,7 @@ package struct TopicItem: APIBody {
 package enum TopicOrder: String, Choice { case name, rate, size, written }
 
 /// The signs of life of a topic, which every account may see.
-package struct ActivityView: APIBody {
+package struct TopicActivityView: APIBody {
     /// The mean since the start of the previous hour.
     package var recordsPerHour: Int64
     /// Absent if no write was seen.
@@ -195,7 +195,7 @@ package struct ActivityView: APIBody {
         (self.readers, self.sizeBytes) = (readers, sizeBytes)
     }
 
-    package static let example = ActivityView(
+    package static let example = TopicActivityView(
         recordsPerHour: 72_000, lastWrittenAt: .example, readers: 3, sizeBytes: 1_048_576)
     package static let schemaName = "TopicActivity"
 }
@@ -215,7 +215,7 @@ package struct TopicDetails: APIBody {
     /// The masked fields that match no field of the latest schemas; absent if there are none.
     package var unmatchedMaskedFields: [String]?
     /// Absent while the usage cannot be read.
-    package var activity: ActivityView?
+    package var activity: TopicActivityView?
     /// Absent unless the topic is being retired.
     package var isRetiring: Bool?
 
@@ -223,7 +223,7 @@ package struct TopicDetails: APIBody {
         name: String, tenant: String, owner: String, contact: String, description: String,
         classification: OwnedTopic.Classification, maskedFields: [String], environment: String,
         state: ProvisioningState, role: TenantRole? = nil, live: LiveView? = nil, access: [AccessView],
-        unmatchedMaskedFields: [String]? = nil, activity: ActivityView? = nil, isRetiring: Bool? = nil
+        unmatchedMaskedFields: [String]? = nil, activity: TopicActivityView? = nil, isRetiring: Bool? = nil
     ) {
         (self.activity, self.isRetiring) = (activity, isRetiring)
         self.unmatchedMaskedFields = unmatchedMaskedFields

@@ -95,7 +95,7 @@ extension APIServer {
         var details = TopicDetails(view)
         var activity = await service.activity(of: view.topic)?.activity
         activity?.byteCount = view.live?.byteCount
-        (details.activity, details.isRetiring) = (activity.map(ActivityView.init), view.isRetiring ? true : nil)
+        (details.activity, details.isRetiring) = (activity.map(TopicActivityView.init), view.isRetiring ? true : nil)
         details.unmatchedMaskedFields = await unmatchedMasks(of: view.topic, for: call)
         return OK(details, version: try view.topic.version())
     }
@@ -171,7 +171,7 @@ extension Call {
     }
 }
 
-extension ActivityView {
+extension TopicActivityView {
     fileprivate init(_ activity: TopicActivity) {
         self.init(
             recordsPerHour: activity.recordsPerHour, lastWrittenAt: activity.writtenAt.map(Moment.init),
@@ -225,7 +225,7 @@ extension TopicChange {
 extension TopicItem {
     fileprivate init(listed entry: CatalogueEntry) {
         self.init(entry.topic)
-        (activity, isRetiring) = (entry.activity.map(ActivityView.init), entry.isRetiring ? true : nil)
+        (activity, isRetiring) = (entry.activity.map(TopicActivityView.init), entry.isRetiring ? true : nil)
         matchedFields = entry.matchedFields.isEmpty ? nil : entry.matchedFields
     }
 
