@@ -80,8 +80,9 @@ extension Draft {
     /// An administrator of the tenant turns a request down, or its maker withdraws it.
     public mutating func deleteJoinRequest(of email: String, to tenant: String, by account: Account) throws {
         let email = Account.id(of: email)
-        if !account.has(email) { try self.tenant(tenant, for: account, as: .admin) }
-        guard let request = try find(JoinRequest.self, Member.id(tenant, email)) else {
+        guard try account.has(email) || role(of: account, in: tenant) == .admin,
+            let request = try find(JoinRequest.self, Member.id(tenant, email))
+        else {
             throw TenancyRefusal.notFound("request to join of", name: email)
         }
         try endJoinRequest(of: email, to: tenant)

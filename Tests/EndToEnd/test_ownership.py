@@ -2,6 +2,7 @@
 """What belongs to whom: the rules that the portal derives, and the names of tenants."""
 
 import json
+import re
 
 import pytest
 from confluent_kafka import KafkaError, KafkaException, TopicCollection
@@ -102,7 +103,7 @@ def test_a_transfer_is_made_on_the_page_shows_on_the_applications_and_outlasts_a
     pages = Pages(portal.address, portal.administrator)
     pages.submit(f"/topics/{topic}/edit", f"/topics/{topic}/owner", team=shop.name)
     for application, right in ((former, f"only as {shop.name} grants it"), (new, "write and read")):
-        assert f"{topic}</a></th><td>{right}" in pages.text(f"/applications/{application.name}")
+        assert re.search(rf"{topic}</bdi></a></th>\s*<td[^>]*><bdi>{right}", pages.text(f"/applications/{application.name}"))
 
     (file := tmp_path / "pay.yaml").write_text(f"topics: [{topic}]")
     token = portal.administrator.session.headers["authorization"].removeprefix("Bearer ")

@@ -135,6 +135,10 @@ class World:
             policy = {"topics": "example.*", "rules": {"partitions": "1..12"}}
             assert self.portal.administrator.call("PUT", "policies/example", policy).ok
             return "example"
+        if name == "code":
+            # An open cost centre would bind the other tests to the list.
+            assert self.portal.administrator.call("PUT", "cost-centres/old", {"state": "closed"}).ok
+            return "old"
         if name == "token":
             account = self.actors[actor] if actor != "anonymous" else self.admin
             return account.post("tokens", {"email": account.email, "password": PASSWORD}).json()["token"].split("_")[1]
@@ -182,6 +186,8 @@ def body_of(document, operation, world):
         body["email"] = f"new{next(numbers)}@example.com"
     if "schema" in body:
         body = {"schema": '"long"'}
+    if reference.endswith("CostCentreEdit"):
+        body["state"] = "closed"
     if "oldPassword" in body:
         body["oldPassword"] = "not this one"
     return body

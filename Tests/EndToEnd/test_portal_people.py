@@ -34,13 +34,13 @@ class Visitor:
 
     def send(self, page, action, **fields):
         """Submits the page's form whose action begins with `action`."""
-        target = re.search(rf'method="post" action="({re.escape(action)}[^"]*)"', page.text)[1]
+        target = re.search(rf'method="post" action="({re.escape(action)}[^"]*)"', page.text)[1].replace("&amp;", "&")
         fields = dict(re.findall(r'type="hidden" name="(csrf|next)" value="([^"]*)"', page.text)) | fields
         return self.session.post(self.address + target, data=fields)
 
 
 def link_on(page):
-    return re.search(r'<code translate="no">(http[^<]*)</code>', page.text)[1]
+    return re.search(r'<code translate="no" data-copy>(http[^<]*)</code>', page.text)[1]
 
 
 def tool(portal, account, *arguments, **options):

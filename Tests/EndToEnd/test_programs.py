@@ -185,5 +185,5 @@ def test_the_pages_offer_the_program_and_the_keys(portal, ann):
     assert "changelog__payments." in pages.submit(page, f"{page}/program", program="quix-streams")
     assert "Save quix_settings.py" in pages.text(f"{page}/program")
     assert "A second key for payments.mirror" in pages.submit(page, f"{page}/keys")
-    assert re.findall(r"Key (\d) was issued", pages.text(page)) == ["1", "2"]
-    assert re.findall(r"Key (\d) was issued", pages.submit(page, f"{page}/keys/1/end")) == ["2"]
+    assert re.findall(r"key (\d) issued", pages.text(page)) == ["1", "2"]
+    assert re.findall(r"key (\d) issued", pages.submit(page, f"{page}/keys/1/end")) == ["2"]

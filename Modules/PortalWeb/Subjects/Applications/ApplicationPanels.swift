@@ -26,12 +26,7 @@ extension PortalPages {
         guard service.environments.contains(where: { $0.name == application.environment }) else { return nil }
         let groups = try await service.groups(
             ofApplication: application.user, in: application.environment, for: visit.account)
-        let rows: [[TableView.Cell]] = groups.map(\.status).map {
-            [.init($0.name, href: href(.group($0.name), in: $0.environment)), .init($0.cause.label)]
-        }
-        return Panel(
-            "Consumer groups", TableView(["Consumer group", "State"], rows: rows), empty: "It has committed no offsets."
-        )
+        return Panel("Consumer groups", groupsTable(groups), empty: "It has committed no offsets.")
     }
 
     func accessPanel(of application: ClientApplication) async throws -> Panel {
