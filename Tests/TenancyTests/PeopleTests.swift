@@ -32,11 +32,14 @@ struct PeopleTests {
     }
 
     private mutating func book(_ code: String) throws -> String {
-        try world.rows.decide { [admin] in try $0.updateTenant("pay", costCentre: code, contact: nil, by: admin) }.costCentre
+        try world.rows.decide { [admin] in try $0.updateTenant("pay", costCentre: code, contact: nil, by: admin) }
+            .costCentre
     }
 
     private mutating func list(_ code: String, _ state: CostCentre.State) throws {
-        _ = try world.rows.decide { [root] in try $0.setCostCentre(code, name: nil, state: state, respelling: [], by: root) }
+        _ = try world.rows.decide { [root] in
+            try $0.setCostCentre(code, name: nil, state: state, respelling: [], by: root)
+        }
     }
 
     @Test("an administrator who is shut out does not keep a tenant administered")
@@ -53,7 +56,9 @@ struct PeopleTests {
     mutating func seenKeys() throws {
         var application = try world.rows.application("pay.bill", in: "production", for: root, as: .viewer)
         for issuer in [developer, admin] {
-            application = try world.rows.decide { try $0.note(.issued(application.additionalKey()), of: application, by: issuer) }
+            application = try world.rows.decide {
+                try $0.note(.issued(application.additionalKey()), of: application, by: issuer)
+            }
         }
         try world.rows.decide { [root, developer] in try $0.setRole(nil, of: developer.email, in: "pay", by: root) }
         #expect(try world.rows.holdings(of: developer.email, for: root).keys.map(\.key.number) == [1])

@@ -119,7 +119,7 @@ package struct CostCentreEdit: APIBody {
 }
 
 /// What an application has done in the last `days` days.
-package struct ActivityView: APIBody {
+package struct ApplicationActivityView: APIBody {
     /// Its last write, read or commit, however long ago.
     package var lastUsedAt: Moment?
     package var days: Int
@@ -129,6 +129,7 @@ package struct ActivityView: APIBody {
         (self.lastUsedAt, self.days, self.writtenBytes, self.readBytes) = (lastUsedAt, days, writtenBytes, readBytes)
     }
 
-    package static let example = ActivityView(lastUsedAt: .example, days: 14, writtenBytes: 1_048_576, readBytes: 0)
+    package static let example = ApplicationActivityView(
+        lastUsedAt: .example, days: 14, writtenBytes: 1_048_576, readBytes: 0)
     package static let schemaName = "ApplicationActivity"
 }

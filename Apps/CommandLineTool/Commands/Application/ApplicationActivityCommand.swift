@@ -19,7 +19,7 @@ struct ApplicationActivityCommand: ParsableCommand, PortalCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
-        let activity: ActivityView = try await portal.call(
+        let activity: ApplicationActivityView = try await portal.call(
             PortalCall(.get, "applications", application.name, "activity", query: application.environment.query))
         let use = activity.lastUsedAt.map { "last used at \($0.text)" } ?? "never used"
         let traffic =

@@ -78,12 +78,12 @@ extension APIServer {
         return OK(List(page, ApplicationView.init))
     }
 
-    private func activity(_ call: Call) async throws -> OK<ActivityView> {
+    private func activity(_ call: Call) async throws -> OK<ApplicationActivityView> {
         let application = try await service.application(
             call.path("application"), in: call.query(.environment), for: call.account)
         let activity = try await service.activity(of: application)
         return OK(
-            ActivityView(
+            ApplicationActivityView(
                 lastUsedAt: activity.lastUsedAt.map(Moment.init), days: activity.days.count,
                 writtenBytes: activity.total.written.byteCount, readBytes: activity.total.read.byteCount))
     }
