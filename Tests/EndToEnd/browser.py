@@ -13,9 +13,7 @@ from pathlib import Path
 
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
-# Whether an element is wide or narrow decides nothing about its contrast, so two looks cover both sizes and both schemes.
-CHECKED_LOOKS = [(WIDE, False), (NARROW, True)]
-AXE_FINDINGS = """axe.run({resultTypes: ["violations"]}).then(result => result.violations
+AXE_FINDINGS = """axe.run({resultTypes: ["violations"], ...%s}).then(result => result.violations
     .filter(rule => ["serious", "critical"].includes(rule.impact))
     .flatMap(rule => rule.nodes.map(node => `${rule.help} (${rule.id}): ${node.html.slice(0, 160)}`)))"""
 
@@ -166,9 +164,11 @@ class Browser:
             package = Path(importlib.util.find_spec("axe_playwright_python").origin).parent
             self.run((package / "axe.min.js").read_text() + "; null")
         own, found = Path(__file__).with_name("accessibility.js").read_text(), []
-        for width, dark in reversed(CHECKED_LOOKS):
+        # All rules run once. The second look, in the other size and scheme, adds only what depends on colours.
+        for width, dark, options in ((NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})):
             self.show(width, dark)
-            found += [f"{width} px, {'dark' if dark else 'light'}: {one}" for one in self.run(AXE_FINDINGS) + self.run(own)]
+            for one in self.run(AXE_FINDINGS % json.dumps(options)) + self.run(own):
+                found.append(f"{width} px, {'dark' if dark else 'light'}: {one}")
         return found
 
     def check(self) -> None:

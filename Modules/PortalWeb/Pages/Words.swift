@@ -63,7 +63,7 @@ package enum Words {
         return count(max(1, milliseconds / unit.milliseconds), unit.name)
     }
 
-    /// `1 event`, `1,240 events`
+    /// `1 record`, `1,240 records`
     package static func count(_ number: Int64, _ noun: String) -> String {
         "\(grouped(number)) \(noun)\(number == 1 ? "" : "s")"
     }
@@ -111,7 +111,9 @@ package enum Words {
 
     /// Turns a refusal's message into a sentence. The pages say "team" where the API says "tenant".
     package static func sentence(_ text: String) -> String {
-        let text = text.replacing("tenant '", with: "team '")
+        let text = text.split(separator: " ", omittingEmptySubsequences: false).map { word in
+            ["tenant", "tenants", "tenant's"].contains(word) ? "team" + word.dropFirst(6) : String(word)
+        }.joined(separator: " ")
         guard let first = text.first else { return "" }
         let end = ".!?".contains(text.last ?? ".") ? "" : "."
         return first.uppercased() + text.dropFirst() + end

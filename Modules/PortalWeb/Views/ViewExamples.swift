@@ -27,7 +27,7 @@ extension Trouble {
 extension FormView {
     static let examples = [
         FormView(
-            heading: "New topic", intro: "A topic holds events of one kind.", action: .newTopic, csrf: "CSRF",
+            heading: "New topic", intro: "A topic holds records of one kind.", action: .newTopic, csrf: "CSRF",
             problem: "This needs a team.",
             groups: [
                 Group(
