@@ -11,7 +11,7 @@ package struct Subject: Sendable {
     /// In the order of the OpenAPI document.
     package static let all: [Subject] = [
         .home, .accounts, .tenants, .notices, .webhooks, .applications, .topics, .records, .groups, .schemas,
-        .requests, .usage, .ledger, .lineage, .retirement, .completeness, .platform, .agents,
+        .requests, .usage, .ledger, .lineage, .retirement, .completeness, .platform,
     ]
 
     var routes: @Sendable (APIServer) -> [Route] = { _ in [] }

@@ -148,7 +148,7 @@ def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, b
             found[f"{person} {path}"] = findings
 
     browser.call("Network.clearBrowserCookies")
-    for path in ("/sign-in", "/register"):
+    for path in ("/sign-in", "/register", "/forgotten-password"):
         look("visitor", path)
     for person, (account, pages) in zip(("developer", "administrator"), site, strict=True):
         visit(browser, company, account, "/")
@@ -176,7 +176,7 @@ def test_a_form_outlasts_the_sign_in(company, browser):
 
 def test_a_refused_action_comes_back_open_and_filled(company, browser):
     topic = company.shop.topic("drafts")
-    visit(browser, company, company.shop.account, f"/topics/{topic}/settings")
+    visit(browser, company, company.shop.account, f"/topics/{topic}/edit")
     browser.click("=Delete the topic", loads=False)
     # The browser would not send a wrong name.
     browser.run("document.querySelector('[name=confirm]').form.noValidate = true")

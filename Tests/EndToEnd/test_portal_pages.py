@@ -90,12 +90,12 @@ def test_a_stranger_sends_a_first_event_and_shares_the_topic(portal, open_browse
     ann.click("=Create all three")
 
     # What the page shows runs as it stands, and the page notices the event.
-    assert "Waiting for the first event" in ann.text("#arrival")
+    assert "Waiting for the first record" in ann.text("#arrival")
     password = ann.run("[...document.querySelectorAll('.pairs code')].at(-1).textContent")
     for language in ("kcat", "Python"):
         done = run(snippet(ann, language), language, tmp_path)
         assert done.returncode == 0, done.stderr
-        ann.wait_for("#arrival", "Your event has arrived: hello from shop.billing")
+        ann.wait_for("#arrival", "Your record has arrived: hello from shop.billing")
     ann.click("=Go to shop.orders")
     assert ann.text(".records").count("hello from shop.billing") == 2
     ann.click("=Home")
@@ -156,6 +156,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
     browser.fill("#partitions", "50")
     browser.wait_for("#partitions-help", "12")
     browser.wait_for("#summary", "administrators are asked")
+    browser.fill("#reason", "Fifty instruments write at once.")
     browser.click("=Create the topic")
     assert "lab asks for the topic lab.samples" in browser.text()
 
@@ -244,7 +245,7 @@ def test_the_programs_trust_the_cluster_by_the_certificate_that_the_page_gives(o
         for language in ("kcat", "Python"):
             done = run(snippet(dora, language), language, folder)
             assert done.returncode == 0 and not done.stderr, done.stderr
-        dora.wait_for("#arrival", "Your event has arrived: hello from bank.ledger")
+        dora.wait_for("#arrival", "Your record has arrived: hello from bank.ledger")
     finally:
         portal.close()
 

@@ -21,7 +21,10 @@ extension PortalPages {
                         text:
                             "The command myelin and the API offer the same operations. Make a token under your account.",
                         link: PageLink("The API description (OpenAPI)", .apiDescription),
-                        [CodeBlock("curl -H \"Authorization: Bearer $TOKEN\" \(context.origin)/api/v1/topics")]),
+                        [
+                            Callout("AI agents connect to \(context.origin)/mcp, with the same tokens."),
+                            CodeBlock("curl -H \"Authorization: Bearer $TOKEN\" \(context.origin)/api/v1/topics"),
+                        ]),
                 ])
             return try await response(
                 page, for: session, visit: session.map { Visit(request.uri.string, of: .help, $0, context) })
@@ -29,8 +32,8 @@ extension PortalPages {
     }
 
     private static var errands: Panel {
-        let errands: [(String, String, PageView.Place)] = [
-            ("Write a first record", "Name a team, a topic and an application, and run the sample.", .home),
+        let errands: [(String, String, PagePath)] = [
+            ("Write a first record", "Name a team, a topic and an application, and run the sample.", .start),
             ("Find data", "Search the topics by name, description or field, and ask for access.", .topics),
             ("Find a record", "Open its topic, and search the tab Records by key, text or time.", .topics),
             ("See why a consumer is behind", "Its consumer group shows the lag and the likely cause.", .groups),
@@ -40,7 +43,7 @@ extension PortalPages {
             ("Add a colleague", "Invite them on the page of your team.", .teams),
             ("See what it costs", "Each team has a forecast, a budget and monthly statements.", .costs),
         ]
-        let rows = errands.map { [TableView.Cell($0, note: $1, href: $2.link?.href)] }
+        let rows = errands.map { [TableView.Cell($0, note: $1, href: $2)] }
         return Panel(title: "How do I…", table: TableView(["Task"], rows: rows))
     }
 

@@ -11,7 +11,7 @@ struct PageView: Sendable {
             switch self {
             case .home: PageLink("Home", .home)
             case .topics: PageLink("Topics", .topics)
-            case .groups: PageLink("Consumer groups", PagePath("groups"))
+            case .groups: PageLink("Consumer groups", .groups)
             case .applications: PageLink("Applications", .applications)
             case .requests: PageLink("Requests", .requests)
             case .teams: PageLink("Teams", .teams)
