@@ -18,7 +18,7 @@ extension AgentTool {
                     + "the user's teams, or why another tool was refused."),
             tool(
                 "search_topics", "GET topics",
-                "Searches the catalogue of all teams' topics, also those that you may not read. Call it to find data "
+                "Searches the catalogue of all teams' topics by name, description and schema field. Call it to find data "
                     + "when you do not know a topic's exact name."),
             tool(
                 "describe_topic", "GET topics/{topic}",
@@ -37,6 +37,13 @@ extension AgentTool {
                     + "or an offset. Masked fields are hidden and never matched. A search is bounded: while the answer "
                     + "has `next`, pass that as `cursor` to go on. It needs a role in the owning team, or access."),
             tool(
+                "list_consumer_groups", "GET groups",
+                "Lists the consumer groups of the user's teams, or those that read a topic, with their state and lag. "
+                    + "Call it to learn which consumers are behind."),
+            tool(
+                "describe_consumer_group", "GET groups/{group}",
+                "Tells a consumer group's state, members and lag by partition, and the likely cause if it is behind."),
+            tool(
                 "get_lineage", "GET topics/{topic}/lineage",
                 "Tells which applications were seen writing and reading a topic, and the topics before and after it. "
                     + "Call it to learn where data comes from, or whom a change would affect."),
@@ -44,6 +51,14 @@ extension AgentTool {
                 "get_costs", "GET tenants/{tenant}/costs",
                 "Gives a team's cost by day, and the topics whose cost has changed most. Amounts are in minor units "
                     + "of `currency`: with 2 `minorDigits`, 1250 is 12.50."),
+            tool(
+                "list_notices", "GET notices",
+                "Lists what the user should know or decide: requests, budgets, missed objectives, stalled consumer "
+                    + "groups, retirements and breaking schemas."),
+            tool(
+                "get_health", "GET health",
+                "Tells whether the cluster of each environment is healthy, degraded or down. Call it first when "
+                    + "clients cannot write or read."),
             tool(
                 "list_applications", "GET tenants/{tenant}/applications",
                 "Lists a team's applications, which are the logins of its programs. It never gives a key."),
