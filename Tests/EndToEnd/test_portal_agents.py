@@ -5,6 +5,7 @@ import asyncio
 import csv
 import io
 import json
+import re
 from datetime import UTC, datetime
 from decimal import ROUND_HALF_UP, Decimal
 
@@ -271,6 +272,7 @@ def test_finance_sees_the_value_and_no_data(company, browser):
     assert (value["links"], value["objectives"], value["objectivesMet"]) == (1, 1, 1)
     browser.examine("value")
     browser.click(f"={company.shop.name}")
+    browser.click(f"=Costs of {company.shop.name}")
     assert "Cost by day" in browser.text() and "Change the budget" not in browser.text()
     for page in (f"topics/{company.topic}/records", "admin/prices", f"teams/{company.shop.name}/correction"):
         browser.visit(page)
@@ -284,11 +286,10 @@ def test_finance_sees_the_value_and_no_data(company, browser):
 def test_each_line_of_a_statement_can_be_checked(company, browser):
     browser.sign_in(company.shop.account)
     browser.visit(f"teams/{company.shop.name}/statements/{MONTH}")
-    rows = browser.run("[...document.querySelector('main table').rows].map(row => [...row.cells].map(cell => cell.innerText))")
-    priced = [[Decimal(cell.split()[0].replace("−", "-").replace(",", "")) for cell in row[1:]] for row in rows if "USD" in row[2]]
-    assert len(priced) >= 2
+    priced = re.findall(r"= ([\d.]+) GiB × (-?\d+) USD\s+(-?[\d.]+) USD", browser.text().replace("−", "-"))
+    assert len(priced) == 2
     for quantity, price, amount in priced:
-        assert (quantity * price).quantize(Decimal("0.01"), ROUND_HALF_UP) == amount
+        assert (Decimal(quantity) * Decimal(price)).quantize(Decimal("0.01"), ROUND_HALF_UP) == Decimal(amount)
     browser.examine("statement")
 
 

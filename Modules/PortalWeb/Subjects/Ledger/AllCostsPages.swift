@@ -12,7 +12,7 @@ extension PortalPages {
         let monthly = try await service.bills(in: month, for: visit.account)
         let outlook = month == .current ? try await service.outlook(for: visit.account) : nil
         let costs = AllCosts(monthly, outlook)
-        var head = try await head(of: .costs, monthly, visit)
+        var head = try await head(of: .costs, in: month, monthly.tariff.explanation, visit)
         head.buttons = Self.downloads("statements/\(month)")
         let details: [(any PageContent)?] =
             monthly.value.isEmpty
@@ -32,18 +32,18 @@ extension PortalPages {
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
             table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Sum"] + sums.map(money)))
         let warnings = monthly.warnings.map { Callout($0, .warning) }
-        return .page(PageView(try await head(of: .trialBalance, monthly, visit), at: .costs, warnings + [panel]))
+        let head = try await head(of: .trialBalance, in: monthly.tariff.month, monthly.tariff.explanation, visit)
+        return .page(PageView(head, at: .costs, warnings + [panel]))
     }
 
     @Sendable func showValue(_ visit: Visit) async throws -> PageAnswer {
         let outlook = try await service.outlook(for: visit.account)
-        let head = PageHead(
-            heading: "Costs of all teams, \(Words.month(outlook.month))",
-            intro: "What the organisation has had from the platform in this month. All of it is observed.",
-            tabs: Self.tabs(at: .value, in: .current))
+        let intro = "What the organisation has had from the platform in this month. All of it is observed."
+        let head = try await head(of: .value, in: outlook.month, intro, visit)
         let rows = outlook.suppliers.map {
             [
-                TableView.Cell($0.tenant, href: .costs(of: $0.tenant)), .init("\($0.readerCount)"),
+                TableView.Cell($0.tenant, href: .statement(of: $0.tenant, in: "\(outlook.month)")),
+                .init("\($0.readerCount)"),
                 .init(Words.size($0.byteCount)),
             ]
         }
@@ -56,13 +56,15 @@ extension PortalPages {
         return .page(PageView(head, at: .costs, [outlook.valueTiles, suppliers]))
     }
 
-    private func head(of tab: PagePath, _ monthly: Monthly<[Bill]>, _ visit: Visit) async throws -> PageHead {
-        let (month, first) = (monthly.tariff.month, try await service.priceBook().books.firstMonth)
-        var links = [month.advanced(by: -1), month.advanced(by: 1)].filter { first <= $0 && $0 <= .current }
+    private func head(of tab: PagePath, in month: Month, _ intro: String, _ visit: Visit) async throws -> PageHead {
+        let first = try await service.priceBook().books.firstMonth
+        // The value is known for the running month only.
+        var links = [month.advanced(by: -1), month.advanced(by: 1)]
+            .filter { tab != .value && first <= $0 && $0 <= .current }
             .map { PageLink(Words.month($0), tab.with("month", $0)) }
         if visit.account.isPlatformAdmin { links.append(PageLink("Idle things", .idle)) }
         return PageHead(
-            heading: "Costs of all teams, \(Words.month(month))", intro: monthly.tariff.explanation,
+            heading: "Costs of all teams, \(Words.month(month))", intro: intro,
             below: Links(links + [PageLink("Prices", .prices)]).html, tabs: Self.tabs(at: tab, in: month))
     }
 

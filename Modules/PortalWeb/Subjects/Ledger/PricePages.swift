@@ -33,14 +33,15 @@ extension PortalPages {
         let month = max(version.month, version.month == book.current.month ? .current : books.firstOpenMonth)
         let plans = version.plans.map { plan in
             var panel = plan.panel(in: books.currency)
-            panel.link = PageLink("Edit plan \(plan.name)", .plan.with("plan", plan.name).with("month", month))
+            let edit = PageLink("Edit plan \(plan.name)", .plan.with("plan", plan.name).with("month", month))
+            panel.inside = [Links([edit]).html]
             if version.plans.count > 1 {
                 let removal = ActionView(
                     csrf: csrf, does: "Remove plan \(plan.name)",
                     consequence: "From \(Words.month(month)) on, its teams are on the first of the other plans.",
                     button: "Remove it", href: .planRemoval.with("plan", plan.name).with("month", month), isDanger: true
                 )
-                panel.inside = [removal.html]
+                panel.inside.append(removal.html)
             }
             return panel
         }
@@ -91,7 +92,7 @@ extension PortalPages {
         if visit.isPreview { return .page(PageView(form, at: .admin)) }
         return try await submit(form, at: .admin) {
             let (month, edited) = (try Month.read(visit.values["month"]), visit.values.filled("plan"))
-            let name = edited ?? visit.values["name"].filter { !$0.isWhitespace }.lowercased()
+            let name = edited ?? visit.values["name"]
             let plan = try Plan(named: name, visit.values, in: book.books.currency)
             try await service.setPlan(plan, isNew: edited == nil, from: month, by: visit.account)
             return .seeOther(.priceBook.with("from", month), .saved)
@@ -101,7 +102,8 @@ extension PortalPages {
     private func planForm(_ values: FormValues, _ book: PriceBook, _ visit: Visit) -> FormView {
         let (name, currency) = (visit.values.filled("plan"), book.books.currency)
         let terms: [FormField] = [
-            book.monthChoice("month", values, help: "They apply to that whole month, and until the next prices begin."),
+            book.monthChoice(
+                "month", values, help: "The prices apply to that whole month, and until the next ones begin."),
             .text("minimum", "A month costs at least, \(currency)", values, help: "Empty: no minimum."),
         ]
         let naming = FormField.name("name", "Name", values, help: "For example premium.")
@@ -139,10 +141,12 @@ extension PortalPages {
         let form = booksForm(visit.values, visit)
         if visit.isPreview { return .page(PageView(form, at: .admin)) }
         return try await submit(form, at: .admin) {
-            guard let currency = Currency(visit.values["currency"].filter { !$0.isWhitespace }) else {
+            guard let currency = Currency(visit.values["currency"]) else {
                 throw TenancyRefusal.invalid(field: "currency", "has to be three letters, such as EUR", validValue: "")
             }
-            let mode = BillingMode(rawValue: visit.values["mode"])
+            guard let mode = BillingMode(rawValue: visit.values["mode"]) else {
+                throw TenancyRefusal.invalid(field: "mode", "has to be showback or chargeback", validValue: "")
+            }
             try await service.setBooks(currency: currency, mode: mode, by: visit.account)
             return .seeOther(.priceBook, .saved)
         }
@@ -195,7 +199,7 @@ extension Plan {
                 [
                     TableView.Cell(
                         rate.meter.words,
-                        note: rate.tiers.count > 1 ? "from \(Words.grouped(tier.from)) of the month’s units on" : nil),
+                        note: tier.from > 0 ? "beyond \(Words.grouped(tier.from)) \(rate.unit.plural) a month" : nil),
                     .init(
                         rate.price(of: tier, in: currency), note: "per \(rate.unit.words)"),
                 ]

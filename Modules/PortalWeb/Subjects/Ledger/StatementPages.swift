@@ -54,7 +54,7 @@ extension PortalPages {
                 panel("By application", "Application", by: .application, rest: "Storage, credits and everything else"),
                 panel("By topic", "Topic", by: .product, rest: "Minimum and corrections"),
             ]
-        return .page(PageView(report, at: .costs))
+        return .page(PageView(report, at: .costs).belowCosts)
     }
 
     /// The API serves the files, and accepts the browser's session.
@@ -66,30 +66,25 @@ extension PortalPages {
 }
 
 extension Statement {
-    /// Each charge with its quantity and its price, so that a reader can check the amount.
     fileprivate func meterTable(under tariff: Tariff) -> TableView? {
         let money = bill.currency.words
         let rates = tariff.prices.plans.first { $0.name == bill.plan }?.rates ?? []
         let charges = bill.charges.map { charge -> [TableView.Cell] in
             let rate = rates.first { $0.meter == charge.meter }
-            let quantity = charge.decimalQuantity(at: rate, in: bill.month, bill.currency)
-            return [
-                .init(charge.meter.words), .init("\(quantity) \(charge.pricingUnit.plural)"),
-                rate?.cell(in: bill.currency) ?? .init("free"), .init(money(charge.amount)),
-            ]
+            return [.init(charge.meter.words, note: calculation(of: charge, at: rate)), .init(money(charge.amount))]
         }
-        let others = lines.filter { $0.item == nil }.map {
-            [TableView.Cell($0.description), .init(""), .init(""), .init(money($0.amount))]
-        }
-        return TableView(
-            ["What", "Quantity", "Price", "Amount"], rows: charges + others, sum: ["Sum", "", "", money(bill.sum)])
+        let others = lines.filter { $0.item == nil }.map { [TableView.Cell($0.description), .init(money($0.amount))] }
+        return TableView(["What", "Amount"], rows: charges + others, sum: ["Sum", money(bill.sum)])
     }
-}
 
-extension Rate {
-    fileprivate func cell(in currency: Currency) -> TableView.Cell {
-        let further = tiers.dropFirst().map { "from \(Words.grouped($0.from)): \(price(of: $0, in: currency))" }
-        return TableView.Cell(
-            price(of: tiers[0], in: currency), note: further.isEmpty ? nil : further.joined(separator: "; "))
+    /// The quantity as it was metered and as it was priced, and the price, so that a reader can check the amount.
+    private func calculation(of charge: Bill.Charge, at rate: Rate?) -> String {
+        let metered = charge.meter.words(Int64(clamping: charge.quantity))
+        guard let rate else { return "\(metered), free" }
+        let prices = rate.tiers.map {
+            ($0.from > 0 ? "from \(Words.grouped($0.from)): " : "") + rate.price(of: $0, in: bill.currency)
+        }
+        let quantity = charge.decimalQuantity(at: rate, in: bill.month, bill.currency)
+        return "\(metered) = \(quantity) \(rate.unit.plural) × \(prices.joined(separator: "; "))"
     }
 }

@@ -27,3 +27,12 @@ extension PagePath {
         PagePath("teams", team, "statements", month)
     }
 }
+
+extension PageView {
+    /// The page with *Costs* in its breadcrumbs in place of the team, whose page a cost viewer may not see.
+    var belowCosts: PageView {
+        var page = self
+        page.ancestors = [PageLink("Costs", .costs)]
+        return page
+    }
+}

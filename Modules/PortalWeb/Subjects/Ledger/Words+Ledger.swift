@@ -15,6 +15,15 @@ extension Currency {
 
 extension Meter {
     var words: String { title.replacing("tenant", with: "team") }
+
+    func words(_ quantity: Int64) -> String {
+        switch self {
+        case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: Words.size(quantity)
+        case .requests: Words.grouped(quantity)
+        case .storage: quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
+        case .partitions: Words.count(quantity, "partition-second")
+        }
+    }
 }
 
 extension PricingUnit {
@@ -35,7 +44,7 @@ extension PricingUnit {
         case .millionRequests: "million"
         case .gibibyteHour: "GiB-hours"
         case .gibibyteMonth: "GiB-months"
-        case .partitionHour: "hours"
+        case .partitionHour: "partition-hours"
         }
     }
 }

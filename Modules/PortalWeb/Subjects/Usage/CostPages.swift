@@ -82,7 +82,8 @@ extension PortalPages {
             ]
         }
         report.panels += [await quota, Self.monthsPanel(bills)]
-        return .page(PageView(report, at: .costs))
+        let page = PageView(report, at: .costs)
+        return .page(role == nil ? page.belowCosts : page)
     }
 
     private func moversPanel(_ trend: CostTrend, in currency: Currency) -> Panel {
