@@ -94,7 +94,7 @@ extension Draft {
         member.isVouchedFor = isVouchedFor ? true : present?.isVouchedFor
         if let best, role != ownRole { member.byGroup = GroupGrant(group: best.group, ownRole: ownRole) }
         put(member)
-        try endJoinRequest(of: account.email, to: tenant)
+        try endJoinRequest(of: account.email, to: tenant, answer: "has admitted you")
     }
 }
 

@@ -76,15 +76,21 @@ extension Draft {
         if role != .admin { try keepAdministrator(of: tenant, without: email) }
         if let group = GroupRole.group(in: email) { return try setRole(role, ofGroup: group, in: tenant) }
         let invitation = Invitation(tenant: tenant, account: try Account.validID(of: email), role: role)
-        try endJoinRequest(of: invitation.account, to: tenant)
         guard let account = try find(Account.self, invitation.account) else {
             if let member = try find(Member.self, invitation.id) { delete(member) }
             return put(invitation)
         }
-        guard try find(Invitation.self, invitation.id) == nil else { return put(invitation) }
+        guard try find(Invitation.self, invitation.id) == nil else { return try hold(invitation) }
         let isDoubted = try account.provedAt == nil && find(FormerAddress.self, FormerAddress(account.email).id) != nil
-        guard try !isDoubted || find(Member.self, invitation.id) != nil else { return put(invitation) }
+        guard try !isDoubted || find(Member.self, invitation.id) != nil else { return try hold(invitation) }
         try setMember(account, of: tenant, ownRole: role)
+    }
+
+    /// Stores an invitation for an account that exists. A request to join proves nothing about its address.
+    private mutating func hold(_ invitation: Invitation) throws {
+        put(invitation)
+        try endJoinRequest(
+            of: invitation.account, to: invitation.tenant, answer: "admits you once your address is proved")
     }
 
     /// Takes away what `admit` gave.

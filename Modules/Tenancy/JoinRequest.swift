@@ -7,6 +7,8 @@ public struct JoinRequest: Row {
     public static let kind = "join-request"
     /// The open requests of one account. The limit keeps it from pestering every tenant.
     static let countMax = 10
+    /// The open requests to one tenant, all of which its page shows.
+    static let waitingCountMax = 100
 
     public var tenant: String
     public var account: String
@@ -65,6 +67,11 @@ extension Draft {
         guard earlier != nil || openCount < JoinRequest.countMax else {
             throw TenancyRefusal.conflict("you have asked to join \(openCount) teams: withdraw one request before")
         }
+        guard
+            try earlier != nil || all(JoinRequest.self, where: "tenant", is: tenant).count < JoinRequest.waitingCountMax
+        else {
+            throw TenancyRefusal.conflict("too many people wait to join tenant '\(tenant)': ask its administrators")
+        }
         let note = try text(note, "note", countMax: 300, example: "I start on Monday", isOptional: true)
         let request = JoinRequest(
             tenant: tenant, account: account.email, note: note, isProved: account.provedAt != nil,
@@ -81,21 +88,23 @@ extension Draft {
     public mutating func deleteJoinRequest(of email: String, to tenant: String, by account: Account) throws {
         let email = Account.id(of: email)
         guard try account.has(email) || role(of: account, in: tenant) == .admin,
-            let request = try find(JoinRequest.self, Member.id(tenant, email))
-        else {
-            throw TenancyRefusal.notFound("request to join of", name: email)
-        }
-        try endJoinRequest(of: email, to: tenant)
-        guard !account.has(email) else { return }
-        try announce(
-            Notice(
-                .joinRequested, key: "answer/\(request.noticeKey)", to: .account(email), about: tenant,
-                text: "The team \(tenant) has declined your request to join it.", path: "/teams/\(tenant)"))
+            try find(JoinRequest.self, Member.id(tenant, email)) != nil
+        else { throw TenancyRefusal.notFound("request to join of", name: email) }
+        try endJoinRequest(
+            of: email, to: tenant, answer: account.has(email) ? nil : "has declined your request to join it")
     }
 
-    mutating func endJoinRequest(of email: String, to tenant: String) throws {
+    /// Does nothing if the account has not asked.
+    ///
+    /// - Parameter answer: What the tenant has done, for a notice to the account; nil for no notice.
+    mutating func endJoinRequest(of email: String, to tenant: String, answer: String? = nil) throws {
         guard let request = try find(JoinRequest.self, Member.id(tenant, email)) else { return }
         delete(request)
         try endNotices(request.noticeKey)
+        guard let answer else { return }
+        try announce(
+            Notice(
+                .joinRequested, key: "answer/\(request.noticeKey)", to: .account(email), about: tenant,
+                text: "The team \(tenant) \(answer).", path: "/teams/\(tenant)"))
     }
 }

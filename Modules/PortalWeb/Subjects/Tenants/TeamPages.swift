@@ -102,11 +102,11 @@ extension PortalPages {
             var person = MembersView.Person(
                 email: entry.name, role: entry.role.name, marks: entry.marks,
                 remark: entry.accounts.isEmpty ? nil : entry.accounts.joined(separator: ", "))
+            if isEditable { person.roles = entry.role.options }
             guard isEditable, !visit.account.has(entry.name) else { return person }
             func button(_ label: String, _ href: PagePath) -> PostButton {
                 PostButton(csrf: csrf, label: label, href: href, subject: entry.name, style: "link")
             }
-            person.roles = entry.role.options
             if [.invited, .unproved].contains(entry.standing), !entry.isDisabled {
                 person.buttons = [button("Make an invitation link", .invitationLink(team).with("email", entry.name))]
                 if service.messenger.sendsMail {
