@@ -109,6 +109,13 @@ class World:
         assert answer.status_code == 201, answer.text
         return answer.json()["name"]
 
+    def _group(self):
+        """Setting its offsets makes a group. The first one of a cluster has to wait for its coordinator."""
+        group, topic = f"{self.tenant}.g{next(numbers)}", self._topic(self.admin, self.tenant)
+        reset = "group", "reset-offsets", group, "--topic", topic, "--to", "earliest", "--yes"
+        assert eventually(lambda: self.portal.node.myelin(*reset, check=False).returncode == 0, 30)
+        return group
+
     def _request(self, path, actor):
         """Of the tenant, for the one who may end it; for another tenant's wish where the tenant decides."""
         asks, application, topic = self.admin, self.thing("application", path, actor), self.foreign_topic
@@ -153,6 +160,7 @@ class World:
             "month": lambda: time.strftime("%Y-%m", time.gmtime()),
             "application": lambda: new_key(self.admin, self.tenant)["name"],
             "topic": lambda: self._topic(self.admin, self.tenant),
+            "group": self._group,
             "request": lambda: self._request(path, actor),
             "webhook": lambda: self.admin.post(f"tenants/{self.tenant}/webhooks", {"url": self.hook}).json()["id"],
         }[name]

@@ -188,8 +188,7 @@ def test_a_gap_is_named_and_objectives_are_set(portal, browser):
     consumer.close()
 
     browser.sign_in(team.account)
-    browser.reload_until(f"topics/{topic}", "24 hours are incomplete")
-    browser.click("=Completeness and objectives")
+    browser.reload_until(f"topics/{topic}/completeness", "Incomplete")
     assert f"Skipped by {team.name}.skipper\npartition 0, offsets 10 to 14" in browser.text()
     browser.click("=Set objectives")
     browser.fill("[name='completeness.percent']", "99,9 %")
@@ -197,7 +196,7 @@ def test_a_gap_is_named_and_objectives_are_set(portal, browser):
     browser.click("=Save")
     browser.click("=Take")
     browser.click("=Save")
-    assert "99.9 % of events reach every group" in browser.text()
+    assert "99.9 % of records reach every group" in browser.text()
     assert "99 % of the time, every group is at most 5 minutes behind" in browser.text()
 
 

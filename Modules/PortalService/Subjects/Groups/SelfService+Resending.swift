@@ -106,7 +106,9 @@ extension SelfService {
         let records = try await environment.records(of: topic, in: runs)
         let found = Set(records.map(\.place))
         if let missing = sorted.first(where: { !found.contains($0) }) {
-            throw TenancyRefusal.notFound("dead letter", name: "\(missing.partition):\(missing.offset)")
+            throw TenancyRefusal.invalid(
+                field: "letters", "names \(missing.partition):\(missing.offset), where the topic has no record",
+                validValue: "")
         }
         return try records.compactMap { record in
             let letter = DeadLetter(record.record)

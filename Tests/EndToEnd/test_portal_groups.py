@@ -1,0 +1,287 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A team sees why its consumer is behind, replays it, sends its dead letters again, and follows its pipeline."""
+
+import json
+import struct
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime
+from urllib.parse import quote
+
+import pytest
+from browser import Browser
+from confluent_kafka import Consumer, TopicPartition
+from portal import PASSWORD, Portal
+from tenant_clients import Team, answered, until, values
+
+HOUR = 3_600_000
+ADDRESS = "ann@secret.example"
+
+
+def aged(*hours):
+    """A record for each age."""
+    now = int(time.time() * 1000)
+    return [{"value": f"order {number}", "partition": 0, "timestamp": now - age * HOUR} for number, age in enumerate(hours)]
+
+
+def commit(application, group, offsets):
+    """Commits for a group without joining it, and returns its name. `offsets` has those of each topic's first partition."""
+    name = f"{application.team.name}.{group}"
+    consumer = Consumer(application.config | {"group.id": name})
+    consumer.commit(offsets=[TopicPartition(topic, 0, offset) for topic, offset in offsets.items()], asynchronous=False)
+    consumer.close()
+    return name
+
+
+def notices(team, kind):
+    return [notice["about"] for notice in team.get("notices")["items"] if notice["type"] == kind]
+
+
+def tool(portal, team, *arguments):
+    token = team.account.session.headers["authorization"].split()[1]
+    done = portal.node.myelin(*arguments, "--portal", portal.address, "--output", "json", environment={"MYELIN_TOKEN": token})
+    return json.loads(done.stdout)
+
+
+def spring(topic, offset, message="For input string: ten"):
+    return [
+        ("trace", b"t1"), ("kafka_dlt-original-topic", topic), ("kafka_dlt-original-partition", struct.pack(">i", 1)),
+        ("kafka_dlt-original-offset", struct.pack(">q", offset)), ("kafka_dlt-exception-message", message),
+        ("kafka_dlt-exception-cause-fqcn", "java.lang.NumberFormatException")]
+
+
+class Visitor(Browser):
+    def __init__(self, portal):
+        super().__init__()
+        self.address = portal.address
+        self.show(1280)
+
+    def sign_in(self, team):
+        self.call("Network.clearBrowserCookies")
+        self.visit("sign-in")
+        self.fill("#email", team.account.email)
+        self.fill("#password", PASSWORD)
+        self.press("Enter", loads=True)
+
+    def visit(self, path):
+        self.open(f"{self.address}/{path}")
+
+    def reload_until(self, path, text):
+        until(lambda: self.visit(path) or text in self.run("document.body.textContent"))
+
+    def examine(self, name):
+        self.check()
+        self.screenshots(name)
+
+
+class Company:
+    """`reports` reads the orders of `shop`, which are up to three days old."""
+
+    def __init__(self, portal):
+        self.shop, self.reports = Team(portal, "shop"), Team(portal, "reports")
+        self.topic = self.shop.topic("orders")
+        self.till, self.daily = self.shop.application("till"), self.reports.application("daily")
+        self.shop.grant(self.daily, self.topic)
+        assert not self.till.write(self.topic, aged(72, 71, 6, 5, 4))
+
+
+@pytest.fixture(scope="module")
+def portal():
+    portal = Portal(**{"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0})
+    yield portal
+    portal.close()
+
+
+@pytest.fixture(scope="module")
+def company(portal):
+    return Company(portal)
+
+
+@pytest.fixture(scope="module")
+def browser(portal):
+    browser = Visitor(portal)
+    yield browser
+    browser.close()
+
+
+def test_see_lag(portal, company, browser):
+    group = commit(company.daily, "main / <b>ü", {company.topic: 3})
+    browser.sign_in(company.reports)
+    browser.reload_until("groups", group)
+    browser.examine("groups")
+    browser.click(f"={group}")
+    assert "It has stopped" in browser.text() and "5 hours" in browser.text(".facts")
+    assert f"{company.topic}\t0\t2\t5 hours\t3\t5\tnobody" in browser.text()
+    browser.examine("group")
+    assert [sample["lag"] for sample in tool(portal, company.reports, "group", "history", group)["samples"]][-1] == 2
+
+    browser.sign_in(company.shop)
+    browser.visit(f"topics/{company.topic}/groups")
+    browser.examine("consumers")
+    browser.click(f"={group}")
+    assert "only its lag in the topics of your teams" in browser.text() and "Replay" not in browser.text()
+
+
+def test_a_group_is_for_its_team_and_its_lag_for_the_owners_of_the_topic(portal, company):
+    own = company.reports.topic("private")
+    group = commit(company.daily, "rights", {company.topic: 1, own: 0})
+    path, stranger = f"groups/{group}", Team(portal, "stranger")
+    seen = company.reports.get(path)
+    assert (seen["name"], seen["state"], seen["members"]) == (group, "Empty", [])
+    assert {"topic": company.topic, "partition": 0, "committed": 1, "end": 5, "lag": 4} in seen["partitions"]
+    assert len(seen["partitions"]) == len(answered(portal.administrator.get(path))["partitions"]) == 2
+    assert [each["topic"] for each in company.shop.get(path)["partitions"]] == [company.topic]
+    assert own not in json.dumps(company.shop.get("groups", topic=company.topic))
+    assert company.shop.get("groups", topic=own)["items"] == []
+    assert stranger.account.get(path).status_code == 404
+    assert stranger.get("groups")["items"] == stranger.get("groups", topic=company.topic)["items"] == []
+
+    wish = {"topic": company.topic, "to": "earliest"}
+    assert company.shop.account.post(f"{path}/reset", wish).status_code == 403
+    assert company.shop.account.call("DELETE", path).status_code == 403
+    for field, value in (("topic", stranger.topic("secret")), ("to", "soon"), ("to", "17")):
+        assert answered(company.reports.account.post(f"{path}/reset", wish | {field: value}), 422)["field"] == field
+    assert company.reports.account.call("DELETE", path).status_code == 204
+    assert company.reports.account.get(path).status_code == 404
+
+
+def test_replay_from_yesterday(company, browser):
+    group = commit(company.daily, "replay", {company.topic: 5})
+    browser.sign_in(company.reports)
+    browser.visit(f"groups/{group}")
+    browser.click("=Replay")
+    browser.fill("#to", "last Tuesday")
+    browser.click("=Show what changes")
+    assert "Has to be earliest, latest" in browser.text() and browser.run("document.querySelector('#to').value") == "last Tuesday"
+    browser.fill("#to", "Yesterday")
+    browser.click("=Show what changes")
+    assert "reads 3 records again" in browser.text()
+    assert company.reports.get(f"groups/{group}")["lag"] == 0
+    browser.examine("replay")
+    browser.click("=Move the offsets")
+    assert [record.offset() for record in company.daily.read(company.topic, 3, "replay")] == [2, 3, 4]
+
+
+def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
+    group, account = commit(company.daily, "busy", {company.topic: 4}), company.reports.account
+    path, since = f"groups/{group}", datetime.fromtimestamp(time.time() - 71.5 * 3600, UTC).isoformat()
+    trial = answered(account.post(f"{path}/reset", {"topic": company.topic, "to": since, "dryRun": True}))
+    assert trial["partitions"] == [{"topic": company.topic, "partition": 0, "from": 4, "to": 1}]
+    assert company.reports.get(path)["lag"] == 1
+    assert answered(account.post(f"{path}/reset", {"to": "Latest"}))["skipped"] == 1
+
+    consumer = company.daily.consumer(company.topic, "busy")
+    try:
+        until(lambda: consumer.poll(0.05) or consumer.assignment())
+        assert len(company.reports.get(path)["members"]) == 1
+        assert company.shop.get(path)["members"] == [{"id": "", "clientId": "", "host": ""}]
+        assert "stop its consumers" in answered(account.post(f"{path}/reset", {"to": "earliest"}), 409)["detail"]
+        assert account.call("DELETE", path).status_code == 409
+    finally:
+        consumer.close()
+
+
+def test_a_stalled_group_is_a_notice_until_it_moves(company):
+    group = commit(company.daily, "nightly", {company.topic: 1})
+    until(lambda: group in notices(company.reports, "group.stalled"))
+    assert not notices(company.shop, "group.stalled")
+    commit(company.daily, "nightly", {company.topic: 2})
+    until(lambda: group not in notices(company.reports, "group.stalled"))
+
+
+def test_dead_letters_show_their_reasons_and_are_sent_again_once(portal, browser):
+    team = Team(portal, "pay")
+    topic, dead, job = team.topic("orders", partitions=2), team.topic("orders-dlt"), team.application("job")
+    connect = [("__connect.errors.topic", topic), ("__connect.errors.exception.message", "Unknown magic byte")]
+    assert not job.write(dead, [
+        {"key": "4711", "value": '{"order":4711,"amount":"ten"}', "headers": spring(topic, 1200)},
+        {"key": "4712", "value": '{"order":4712,"amount":"two"}', "headers": spring(topic, 1207, "For input string: two")},
+        {"key": "4713", "value": "order 4713", "headers": connect},
+        {"headers": [("__dlq.errors.topic", topic), ("__dlq.errors.message", "Offset rejected by client.")]},
+        {"value": "no headers"}])
+    group = commit(job, "billing", {topic: 0})
+    browser.sign_in(team)
+    browser.visit(f"groups/{group}")
+    browser.click(f"={dead}")
+    for text in ("NumberFormatException", "partition 1, offset 1200", "Unknown magic byte", "no copy of the record"):
+        assert text in browser.text()
+    browser.click("form[action$='letters=0%3A0'] button")
+    assert "Sent 1 record again" in browser.text()
+    browser.examine("dead-letters")
+    record, = job.read(topic, 1, "check", partition=1)
+    assert (record.key(), record.headers()) == (b"4711", [("trace", b"t1"), ("myelin.resent.from", f"{dead}/0/0".encode())])
+
+    def resend(*offsets):
+        return team.account.post(f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": each} for each in offsets]})
+
+    assert [resend(1, 3).status_code, resend(4).status_code, resend(99).status_code, resend().status_code] == [409, 409, 422, 422]
+    with ThreadPoolExecutor() as pool:
+        answers = [answered(each) for each in pool.map(lambda _: resend(0, 1, 1), range(4))]
+    assert sum(len(answer["sent"]) for answer in answers) == 1
+    assert tool(portal, team, "dead-letter", "resend", dead, "--all", "--yes")["sent"] == [{"partition": 0, "offset": 2}]
+    assert sum("resentAt" in letter for letter in tool(portal, team, "dead-letter", "list", dead)["letters"]) == 3
+    assert sorted(each["key"] for each in team.get(f"topics/{topic}/records")["items"]) == ["4711", "4712", "4713"]
+
+
+def test_a_dead_letter_keeps_the_masks_and_the_rights_of_its_original_topic(portal, company):
+    topic, dead = company.shop.topic("customers", maskedFields=["email"]), company.reports.topic("dlq")
+    letter = {"value": json.dumps({"email": ADDRESS, "city": "Rome"}), "headers": spring(topic, 0, f"Cannot mail {ADDRESS}")}
+    assert not company.daily.write(dead, [letter])
+    seen, = company.reports.get(f"topics/{dead}/dead-letters")["items"]
+    assert "Rome" in seen["value"] and seen["error"] == "java.lang.NumberFormatException" and ADDRESS not in json.dumps(seen)
+    assert company.shop.account.get(f"topics/{dead}/dead-letters").status_code == 403
+
+    path, wish = f"topics/{dead}/dead-letters/resend", {"letters": [{"partition": 0, "offset": 0}]}
+    assert not seen["canBeSent"] and company.reports.account.post(path, wish).status_code == 403
+    company.shop.grant(company.daily, topic, "write")
+    until(lambda: company.reports.get(f"topics/{dead}/dead-letters")["items"][0]["canBeSent"])
+    assert len(answered(company.reports.account.post(path, wish))["sent"]) == 1
+
+
+def test_follow_a_pipeline(portal, browser):
+    team = Team(portal, "flow")
+    carts, orders, invoices = (team.topic(name) for name in ("carts", "orders", "invoices"))
+    web, checkout, billing = (team.application(name) for name in ("web", "checkout", "billing"))
+    assert not web.write(carts, values(4))
+    checkout.read(carts, 4, "checkout", partition=0)
+    assert not checkout.write(orders, aged(3, 3, 3, 3))
+    billing.read(orders, 1, "billing", partition=0)
+    assert not billing.write(invoices, values(1))
+    web.read(orders, 4, "status", partition=0)
+    until(lambda: sum(bool(edge["groups"]) for edge in team.get(f"topics/{carts}/lineage", depth=3)["graph"]["edges"]) == 3)
+
+    browser.sign_in(team)
+    for text in (invoices, "3 hours behind, stopped"):
+        browser.reload_until(f"topics/{carts}/lineage", text)
+    browser.examine("lineage")
+    browser.click(f".lineage.across a[href='/topics/{orders}/lineage']")
+    assert browser.text("h1") == orders
+    browser.click(f".lineage.across a[href='/groups/{quote(billing.name)}']")
+    assert "It has stopped" in browser.text()
+    browser.visit(f"completeness?topics={carts},{orders},{invoices}")
+    assert "The first hop that differs" in browser.text() and billing.name in browser.text()
+    browser.examine("pipeline")
+
+    browser.sign_in(Team(portal, "outside"))
+    browser.visit(f"topics/{orders}/lineage")
+    assert "Only the teams that own or use" in browser.text() and billing.name not in browser.text()
+
+
+def test_check_completeness(portal, browser):
+    team = Team(portal, "late")
+    topic, job = team.topic("orders"), team.application("job")
+    assert not job.write(topic, aged(2, 2, 2))
+    job.read(topic, 1, "slow", partition=0)
+    browser.sign_in(team)
+    browser.reload_until(f"topics/{topic}/completeness", "Complete so far")
+    assert "Gaps" not in browser.text() and "2 hours" in browser.text()
+    browser.click("=Set objectives")
+    browser.fill("[name='freshness.percent']", "100")
+    browser.fill("[name='freshness.lagMinutes']", "5")
+    browser.click("=Save")
+    until(lambda: notices(team, "objective.missed") == [topic])
+    browser.visit(f"topics/{topic}/completeness")
+    assert "Objective missed" in browser.text(".facts") and "Complete so far" not in browser.text()
+    browser.examine("completeness")
+    answered(team.account.call("PUT", f"topics/{topic}/objectives", {}))
+    assert not notices(team, "objective.missed")

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+@Suite struct GroupStatusTests {
+    /// A group that reads one topic. Each of its partitions has a committed offset and an end.
+    private static func reading(
+        at seconds: Int64, _ offsets: [(committed: Int64?, end: Int64?)], members: Int = 1, state: String = "Stable",
+        age: Int64 = 90
+    ) -> GroupStatus {
+        let partitions = offsets.enumerated().map { index, pair in
+            let lag = pair.committed.flatMap { committed in pair.end.map { $0 - committed } }
+            return PartitionLag(
+                Int32(index), committed: pair.committed, end: pair.end, lag: lag,
+                lagMilliseconds: lag.map { $0 == 0 ? 0 : age * 1_000 })
+        }
+        let member = GroupStatus.Member(id: "m", clientID: "c", host: "h", assignment: ["orders": [0], "other": [0]])
+        return GroupStatus(
+            "pay.bill", in: "production", state: state, members: Array(repeating: member, count: members),
+            topics: [TopicLag("orders", partitions)], at: Timestamp(seconds * 1_000))
+    }
+
+    /// The group after a reading every ten seconds.
+    private static func watched(for seconds: Int64, _ read: (Int64) -> GroupStatus) -> GroupStatus {
+        var status = read(0)
+        for time in stride(from: 10, through: seconds, by: 10) {
+            var next = read(time)
+            next.follow(status)
+            status = next
+        }
+        return status
+    }
+
+    @Test("one reading tells a group that is up to date, stopped or rebalancing")
+    func firstReading() {
+        #expect(Self.reading(at: 0, [(5, 5)], members: 0).cause == .upToDate)
+        #expect(Self.reading(at: 0, [(4, 5)], age: 3).cause == .upToDate)
+        #expect(Self.reading(at: 0, [(4, 5)], members: 0, age: 3).cause == .stopped)
+        #expect(Self.reading(at: 0, [(4, 5)], state: "PreparingRebalance").cause == .rebalancing)
+        #expect(Self.reading(at: 0, [(4, 5)]).cause == .behind)
+    }
+
+    @Test("a group without commits, or with a partition without a leader, is not called up to date")
+    func unknown() {
+        #expect(Self.reading(at: 0, [(nil, 5)]).cause == .unknown)
+        #expect(Self.reading(at: 0, [(5, 5), (5, nil)]).cause == .unknown)
+        #expect(!Self.reading(at: 0, [(5, 5), (5, nil)]).isMoving)
+    }
+
+    @Test("a group that reads less than arrives is slower than the writers")
+    func slower() {
+        let status = Self.watched(for: 60) { Self.reading(at: $0, [(5 * $0, 900 + 10 * $0), (5 * $0, 900 + 10 * $0)]) }
+        guard case .slowerThanWriters(let read, let written) = status.cause else {
+            Issue.record("the cause is \(status.cause)")
+            return
+        }
+        #expect(abs(read - 10) < 0.01 && abs(written - 20) < 0.01)
+        #expect(LagCause.slowerThanWriters(read: 10, written: 40).sentence.contains("25 of every 100"))
+    }
+
+    @Test("a partition is hot only if it has most of the lag and gets most of the records")
+    func hotPartition() {
+        let hot = Self.watched(for: 60) { Self.reading(at: $0, [($0, $0), (5 * $0, 900 + 50 * $0)]) }
+        #expect(hot.cause == .hotPartition(topic: "orders", partition: 1))
+        let even = Self.watched(for: 60) { Self.reading(at: $0, [(9 * $0, 9 * $0), (5 * $0, 900 + 9 * $0)]) }
+        #expect(even.cause.label == "too slow")
+    }
+
+    @Test("a group that reads faster than records arrive catches up, even without members", arguments: [0, 1])
+    func catchingUp(members: Int) {
+        let status = Self.watched(for: 60) { Self.reading(at: $0, [(20 * $0, 1_605 + 10 * $0)], members: members) }
+        #expect(status.cause == .catchingUp(seconds: 100))
+        #expect(status.isMoving && !status.isStalled)
+    }
+
+    @Test("members that commit nothing in one partition are stuck after two minutes, and stalled after five")
+    func stuck() {
+        func status(after seconds: Int64) -> GroupStatus {
+            Self.watched(for: seconds) { Self.reading(at: $0, [($0, $0), (7, 9)], age: 9_000) }
+        }
+        #expect(status(after: 120).cause == .stuck(topic: "orders", partition: 1))
+        #expect(!status(after: 290).isStalled && status(after: 300).isStalled)
+        #expect(!status(after: 10).isMoving, "a portal that has just started must not end the notice of another")
+    }
+
+    @Test("a stopped group is stalled at first sight if its records are old, and moves after a replay")
+    func stalled() {
+        let stopped = Self.reading(at: 0, [(7, 9)], members: 0, age: 300)
+        #expect(stopped.isStalled && !stopped.isMoving)
+        #expect(!Self.reading(at: 0, [(7, 9)], members: 0, age: 299).isStalled)
+        var replayed = Self.reading(at: 10, [(0, 9)], members: 0, age: 9_000)
+        replayed.follow(stopped)
+        #expect(replayed.cause == .stopped && replayed.isMoving && !replayed.isStalled)
+    }
+
+    @Test("the wait of a group on a quiet topic begins with the first new record")
+    func quietTopic() {
+        let status = Self.watched(for: 1_000) { Self.reading(at: $0, [(7, $0 < 990 ? 7 : 8)], age: 10) }
+        #expect(status.cause == .upToDate && !status.isStalled)
+    }
+
+    @Test("a history keeps the highest lag of each step, forgets old steps, and has gaps where a leader was down")
+    func history() {
+        let status = Self.watched(for: 7_190) { Self.reading(at: $0, [(0, (7_000..<7_140).contains($0) ? nil : $0)]) }
+        let samples = status.topics[0].hour.samples
+        #expect(samples.count == 58)
+        #expect(samples.first?.time == Timestamp(3_600_000) && samples.first?.lag == 3_650)
+        #expect(samples.suffix(2).map(\.lag) == [6_990, 7_190])
+        #expect(status.topics[0].day.samples.count == 8)
+
+        var later = Self.reading(at: 1_000_000, [(0, 3)])
+        later.follow(status)
+        #expect(later.topics[0].hour.samples.map(\.lag) == [3])
+    }
+
+    @Test("the owner of a topic sees neither the group's other topics nor where its members run")
+    func limited() {
+        let status = Self.reading(at: 0, [(4, 5)]).limited(to: ["other"])
+        #expect(status.topics.isEmpty)
+        #expect(status.members.map(\.host) == [""] && status.members.map(\.assignment) == [["other": [0]]])
+    }
+
+    @Test("a group is a tenant's only if that tenant exists")
+    func owner() throws {
+        let rows = try TenancyWorld().rows
+        #expect(try rows.tenant(ofGroup: "pay.bill", in: "production") == "pay")
+        #expect(try rows.tenant(ofGroup: "connect-pay__sink", in: "production") == "pay")
+        #expect(try rows.tenant(ofGroup: "pay", in: "production") == nil)
+        #expect(try rows.tenant(ofGroup: "gone.bill", in: "production") == nil)
+    }
+}
