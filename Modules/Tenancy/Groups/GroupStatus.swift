@@ -22,7 +22,9 @@ package struct GroupStatus: Sendable {
     /// never find a group stalled and moving at the same time.
     static let movingMilliseconds: Int64 = 120_000
 
-    package var environment, name: String
+    package let environment, name: String
+    /// The tenant that the name points to, whether it exists or not; empty if it points to none.
+    package let claimant: String
     /// Kafka's name for it: `Stable`, `Empty` …
     package var state: String
     package var members: [Member]
@@ -39,7 +41,7 @@ package struct GroupStatus: Sendable {
         _ name: String, in environment: String, state: String, members: [Member], topics: [TopicLag], at now: Timestamp
     ) {
         (self.environment, self.name, self.state, self.members) = (environment, name, state, members)
-        (self.topics, seenAt) = (topics, now)
+        (self.topics, seenAt, claimant) = (topics, now, NameClaim.tenant(ofGroup: name) ?? "")
         for index in topics.indices { self.topics[index].begin(at: now, isRead: !members.isEmpty) }
     }
 

@@ -8,7 +8,7 @@ internal import Tenancy
 /// It holds the latest reading of each group, and a history of fixed size for each topic that the group reads.
 actor GroupMemory {
     private var groups: [String: GroupStatus] = [:]
-    /// The names of the groups by topic, and by the tenant that their name points to.
+    /// The names of the groups by topic, and by claimant.
     private var readers: [String: Set<String>] = [:]
     private var claimed: [String: Set<String>] = [:]
 
@@ -32,7 +32,7 @@ actor GroupMemory {
             if earlier?.topics.map(\.name) != reading.topics.map(\.name) {
                 forget([reading.name])
                 for topic in reading.topics { readers[topic.name, default: []].insert(reading.name) }
-                claimed[NameClaim.tenant(ofGroup: reading.name) ?? "", default: []].insert(reading.name)
+                claimed[reading.claimant, default: []].insert(reading.name)
             }
             groups[reading.name] = reading
         }
@@ -48,7 +48,7 @@ actor GroupMemory {
         for name in names {
             guard let group = groups.removeValue(forKey: name) else { continue }
             for topic in group.topics { remove(name, from: &readers[topic.name]) }
-            remove(name, from: &claimed[NameClaim.tenant(ofGroup: name) ?? ""])
+            remove(name, from: &claimed[group.claimant])
         }
     }
 }

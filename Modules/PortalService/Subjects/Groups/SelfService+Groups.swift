@@ -69,23 +69,27 @@ extension SelfService {
         return group
     }
 
+    /// Looks each tenant and each topic up once, however many groups share it.
     private func seen(_ groups: [GroupStatus], by account: Account) async throws -> [SeenGroup] {
         try await store.read { rows in
-            var (roles, owned): ([String: TenantRole?], [String: Bool]) = ([:], [:])
-            func isOwned(_ topic: String, in environment: String) throws -> Bool {
-                if let known = owned[topic] { return known }
-                let tenant = try rows.find(OwnedTopic.self, OwnedTopic.id(environment, topic))?.tenant ?? ""
-                owned[topic] = try rows.role(of: account, in: tenant) != nil
-                return owned[topic] == true
+            var seen: [SeenGroup] = []
+            var isOwned: [String: Bool] = [:]
+            for groups in Dictionary(grouping: groups, by: \.claimant).values {
+                let tenant = try rows.tenant(ofGroup: groups[0].name, in: groups[0].environment)
+                if let role = try rows.role(of: account, in: tenant ?? "") {
+                    seen += groups.map { SeenGroup(status: $0, tenant: tenant, role: role) }
+                    continue
+                }
+                for group in groups {
+                    for topic in group.topics where isOwned[topic.name] == nil {
+                        let owner = try rows.find(OwnedTopic.self, OwnedTopic.id(group.environment, topic.name))?.tenant
+                        isOwned[topic.name] = try rows.role(of: account, in: owner ?? "") != nil
+                    }
+                    let topics = Set(group.topics.map(\.name).filter { isOwned[$0] == true })
+                    if !topics.isEmpty { seen.append(SeenGroup(status: group.limited(to: topics), tenant: tenant)) }
+                }
             }
-            return try groups.sorted { $0.name < $1.name }.compactMap { group in
-                let tenant = try rows.tenant(ofGroup: group.name, in: group.environment)
-                let role = try roles[tenant ?? ""] ?? rows.role(of: account, in: tenant ?? "")
-                roles[tenant ?? ""] = .some(role)
-                if role != nil { return SeenGroup(status: group, tenant: tenant, role: role) }
-                let topics = try group.topics.map(\.name).filter { try isOwned($0, in: group.environment) }
-                return topics.isEmpty ? nil : SeenGroup(status: group.limited(to: Set(topics)), tenant: tenant)
-            }
+            return seen.sorted { $0.status.name < $1.status.name }
         }
     }
 }

@@ -18,9 +18,11 @@ extension PortalPages {
         if seen.mayEdit { head.mainAction = PageLink("Replay", href(.replay(of: group.name), in: environment)) }
         let present = Stack([Self.staleWarning([group]), Callout(group.cause.sentence, group.tone), Tiles(group.facts)])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
+        let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
+        let path = href(.group(group.name), in: environment)
         let parts: [(any PageContent)?] = [
-            Refreshing(id: "lag", from: href(.group(group.name), in: environment), everySeconds: 10, present),
-            historyPanel(of: group, visit), partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel,
+            Refreshing(id: "lag", from: path, everySeconds: 10, present), historyPanel(of: group, visit),
+            Refreshing(id: "partitions", from: path, everySeconds: 10, details),
             letters, seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
         ]
         return .page(PageView(head, at: .groups, parts))
