@@ -9,9 +9,13 @@ extension ParsedSchema {
     /// It fits every Avro and Protobuf schema that has a value. It may miss the rarer demands of a JSON Schema, such as
     /// a pattern, unless the schema gives `examples`.
     ///
-    /// - Parameter now: The value of dates and times.
-    package func example(at now: Timestamp) -> JSONValue {
-        var maker = ExampleMaker(time: TimeText.format(now))
+    /// - Parameters:
+    ///   - now: The value of dates and times.
+    ///   - spell: Writes the Avro values for which a programming language has a type of its own.
+    package func example(
+        at now: Timestamp, spell: @escaping (ExampleKind, JSONValue) -> JSONValue = { $1 }
+    ) -> JSONValue {
+        var maker = ExampleMaker(time: TimeText.format(now), spell: spell)
         switch self {
         case .avro(let schema): return maker.value(of: schema.type, named: "text", in: schema) ?? .null
         case .protobuf(let schema):
@@ -23,6 +27,13 @@ extension ParsedSchema {
     }
 }
 
+/// What a JSON value in the example of an Avro schema stands for.
+package enum ExampleKind {
+    case decimal, date, time, timestamp, bytes
+    /// An object whose only member names a type of a union.
+    case branch
+}
+
 /// Each function gives nil for a type that contains itself, and the caller leaves it out where the schema allows that.
 private struct ExampleMaker {
     /// Types that are used many times multiply.
@@ -31,10 +42,11 @@ private struct ExampleMaker {
 
     /// `2026-03-01T12:30:05.250Z`
     let time: String
+    let spell: (ExampleKind, JSONValue) -> JSONValue
     private var entered: [Int] = []
     private var typeCount = 0
 
-    init(time: String) { self.time = time }
+    init(time: String, spell: @escaping (ExampleKind, JSONValue) -> JSONValue) { (self.time, self.spell) = (time, spell) }
 
     private mutating func entering(_ type: Int, _ make: (inout Self) -> JSONValue?) -> JSONValue? {
         typeCount += 1
@@ -57,20 +69,22 @@ private struct ExampleMaker {
         case .primitive(.boolean): return true
         case .primitive(.int), .primitive(.long): return 1
         case .primitive(.float), .primitive(.double): return .number("1.5")
-        case .primitive(.string), .primitive(.bytes): return .string(text(named: name))
+        case .primitive(.string): return .string(text(named: name))
+        case .primitive(.bytes): return spell(.bytes, "abc")
         case .array(let element): return .array(value(of: element, named: name, in: schema).map { [$0] } ?? [])
         case .map(let element): return value(of: element, named: name, in: schema).map { ["key": $0] } ?? [:]
         case .union(let branches):
             let others = branches.filter { $0.form != .primitive(.null) }
             for branch in others {
                 guard let value = value(of: branch, named: name, in: schema) else { continue }
-                return others.count == 1 ? value : JSONValue([(branch.form.name(among: schema.definitions), value)])
+                let name = branch.form.name(among: schema.definitions)
+                return others.count == 1 ? value : spell(.branch, JSONValue([(name, value)]))
             }
             return others.count < branches.count ? .some(.null) : nil
         case .named(let place):
             switch schema.definitions[place].body {
             case .enumeration(let symbols, _): return symbols.first.map(JSONValue.string)
-            case .fixed(let byteCount): return .string(String(repeating: "x", count: min(byteCount, 1_000)))
+            case .fixed(let byteCount): return spell(.bytes, .string(String(repeating: "x", count: min(byteCount, 1_000))))
             case .record(let fields, _): return entering(place) { $0.record(of: fields, in: schema) }
             }
         }
@@ -88,12 +102,12 @@ private struct ExampleMaker {
     private func value(of logicalType: AvroLogicalType) -> JSONValue {
         switch logicalType {
         case .decimal(let precision, let scale, _):
-            .number((precision > scale ? "1" : "0") + (scale > 0 ? ".5" : ""))
-        case .bigDecimal: .number("1.5")
+            spell(.decimal, .number((precision > scale ? "1" : "0") + (scale > 0 ? ".5" : "")))
+        case .bigDecimal: spell(.decimal, .number("1.5"))
         case .uuid: "123e4567-e89b-12d3-a456-426614174000"
-        case .date: .string(String(time.prefix(10)))
-        case .time: "12:30:00"
-        case .timestamp(_, let isLocal): .string(isLocal ? String(time.dropLast()) : time)
+        case .date: spell(.date, .string(String(time.prefix(10))))
+        case .time: spell(.time, "12:30:00")
+        case .timestamp(_, let isLocal): spell(.timestamp, .string(isLocal ? String(time.dropLast()) : time))
         case .duration: ["months": 0, "days": 1, "milliseconds": 0]
         }
     }

@@ -42,6 +42,8 @@ package struct TopicUser: Hashable, Sendable {
     package let tenant: String
     /// How to reach the tenant; empty if it has named no way.
     package let contact: String
+    /// Its consumer groups that read the topic.
+    package var groups: [String] = []
 
     package init(application: String, tenant: String, contact: String) {
         (self.application, self.tenant, self.contact) = (application, tenant, contact)

@@ -1,10 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Ledger
+internal import Metering
 internal import PortalAPI
+internal import Primitives
 internal import RegistryClient
 package import SchemaRegistry
 package import Tenancy
 internal import Text
+internal import Usage
+internal import UsageStore
 
 // MARK: Reading schemas
 
@@ -79,9 +84,28 @@ extension SelfService {
         return try await translatingRefusals {
             try await client.requireNoAlias(subject)
             _ = try await registry.parse(proposal)
+            let known = try await client.versionNumbers(of: subject)
             _ = try await client.register(proposal, in: subject)
-            if let version = try await client.version(of: proposal, in: subject) { return version }
-            return try await registry.version(VersionKey(subject, SchemaVersion.latest))
+            let number = try await client.version(of: proposal, in: subject)?.number ?? SchemaVersion.latest
+            let version = try await registry.version(VersionKey(subject, number))
+            let author = SchemaAuthor(
+                environment: topic.environment, subject: subject.rawValue, version: version.number,
+                registeredAt: version.timestamp, name: account.name)
+            if !known.contains(version.number) { try await store.change { $0.put(author) } }
+            return version
+        }
+    }
+
+    /// The names of the people who registered these versions in the portal, by the numbers of the versions.
+    package func authors(of versions: [SchemaVersion], of topic: OwnedTopic) async throws -> [Int32: String] {
+        try await store.read { rows in
+            var names: [Int32: String] = [:]
+            for version in versions {
+                let id = SchemaAuthor.id(topic.environment, version.subject.rawValue, version.number)
+                let author = try rows.find(SchemaAuthor.self, id)
+                if author?.registeredAt == version.timestamp { names[version.number] = author?.name }
+            }
+            return names
         }
     }
 
@@ -102,7 +126,7 @@ extension SelfService {
             }
             if validation != .off, try await client.versionNumbers(of: subject).isEmpty {
                 throw TenancyRefusal.invalid(
-                    field: "validation", "needs a schema first: without one, no event would pass", validValue: "")
+                    field: "validation", "needs a schema first: without one, no record would pass", validValue: "")
             }
         }
         if let target = edit.deadLetterTopic, target != current[SchemaValidation.deadLetterSetting, default: ""] {
@@ -134,10 +158,36 @@ extension SelfService {
         _ operation: TopicAccess.Operation, of topic: OwnedTopic, _ reasons: [Incompatibility]
     ) async throws -> SchemaCheck.Breakage? {
         guard !reasons.isEmpty else { return nil }
-        let applications = try await store.read { try $0.users(of: topic, thatMay: operation) }
+        let environment = try self.environment(topic.environment)
+        let (readers, writers, groupUsers) = await observedUsers(of: topic, in: environment)
+        // The owner's applications may do both. One that has only been seen doing the other thing is not affected.
+        let unaffected = operation == .read ? writers.subtracting(readers) : readers.subtracting(writers)
+        var applications = try await store.read { try $0.users(of: topic, thatMay: operation) }
+            .filter { $0.tenant != topic.tenant || !unaffected.contains($0.application) }
         guard operation == .read else { return SchemaCheck.Breakage(reasons: reasons, applications: applications) }
-        let groups = try await environment(topic.environment).topic(topic.name, readers: true).readers.map(\.group)
+        let groups = try await environment.topic(topic.name, readers: true).readers.map(\.group)
+        for group in groups {
+            // Until the brokers have reported who commits for it, a group belongs to its tenant's only reader.
+            let own = applications.indices.filter { group.hasPrefix("\(applications[$0].tenant).") }
+            let seen = applications.indices.filter { groupUsers[group]?.contains(applications[$0].application) ?? false }
+            for index in seen.isEmpty && own.count == 1 ? own : seen { applications[index].groups.append(group) }
+        }
         return SchemaCheck.Breakage(reasons: reasons, applications: applications, groups: groups)
+    }
+
+    /// The users that have read and written a topic in the last 30 days, and the users of each of its groups. All are
+    /// empty while the usage is not known, so that every application with access counts.
+    private func observedUsers(of topic: OwnedTopic, in environment: ClusterEnvironment) async -> (
+        readers: Set<String>, writers: Set<String>, groupUsers: [String: [String]]
+    ) {
+        let today = Day(.now)
+        let flows = try? await flows(of: .topic(topic.name), in: today.advanced(by: -29)...today, of: environment)
+        let contacts = try? await environment.usage.read { try $0.contacts(of: .topic(topic.name)) }
+        func users(_ traffic: (Consumption) -> Traffic) -> Set<String> {
+            Set((flows ?? []).filter { traffic($0.flow.use) != Traffic() }.map(\.flow.principal))
+        }
+        let groupUsers = Dictionary(grouping: contacts ?? [], by: \.group).mapValues { $0.map(\.principal) }
+        return (users(\.read), users(\.written), groupUsers)
     }
 
     /// Reports what is wrong with a proposal as the portal's own refusals, which forms show beside their fields.

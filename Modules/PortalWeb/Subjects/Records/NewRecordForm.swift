@@ -21,8 +21,7 @@ extension PortalPages {
     func sendRecord(_ visit: Visit) async throws -> PageAnswer {
         let view = try await service.entry(of: visit.part("topic"), in: visit.environment, for: visit.account)
         let (topic, values) = (view.topic, visit.values)
-        // Browsers send the line ends of a text area as CRLF.
-        let (key, value) = (values.exactly("key") ?? "", (values.exactly("value") ?? "").replacing("\r\n", with: "\n"))
+        let (key, value) = (values.exactly("key") ?? "", values.exactly("value") ?? "")
         let new = NewRecord(
             key: key.isEmpty ? nil : key, value: value.isEmpty ? nil : value,
             headers: try Self.headers(values["headers"]), isTombstone: values.filled("tombstone") != nil)

@@ -2,21 +2,20 @@
 
 internal import PortalService
 internal import SchemaRegistry
+internal import Tenancy
 
 extension SchemaPage {
     static let examples = [
         SchemaPage(
-            heading: "Schema of payments.orders", topic: "payments.orders", topicHref: .topic("payments.orders"),
             subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
-            otherHref: .schema(of: "payments.orders", "key"), otherHeading: "The schema of its keys",
+            links: [PageLink("Keys", .schema(of: "payments.orders", "key"))],
             environment: "staging", changeHref: .schemaChange(of: "payments.orders", "value"),
             rulesHref: .schemaRules(of: "payments.orders", "value"), versions: [.example],
             comparison: Comparison(diffTitle: "Changes from version 1 to 2", diff: .example, choices: [.example]),
-            shown: Shown(edition: "Version 2 · Avro", schema: .example)),
+            shown: Shown(edition: "Version 2 · Avro", schema: .example), unmatchedMasks: "emial"),
         SchemaPage(
-            heading: "Schema of payments.orders", topic: "payments.orders", topicHref: .topic("payments.orders"),
             subject: "payments.orders-value", promises: "Any change is allowed.", levelName: "NONE",
-            otherHref: .schema(of: "payments.orders", "key"), otherHeading: "The schema of its keys", environment: nil,
+            links: [PageLink("Keys", .schema(of: "payments.orders", "key"))], environment: nil,
             noSchema: NoSchemaView(
                 subject: "payments.orders-value", addHref: .schemaChange(of: "payments.orders", "value"))),
     ]
@@ -33,7 +32,7 @@ extension ProposalPage {
                         breaks: "It would break readers", advice: "Update them before any writer.",
                         reasons: [
                             Incompatibility(kind: "TYPE_MISMATCH", path: "/fields/0", message: "An int is no long.")
-                        ], users: [TopicUser(application: "reports.daily", tenant: "reports", contact: "#reports")],
+                        ], users: [.example],
                         readingGroups: ["reports.totals"]),
                     .init(breaks: "It would break writers", advice: "", reasons: [], nobody: "No application writes."),
                 ], diffTitle: "Changes from version 1", diff: .example)),
@@ -48,8 +47,7 @@ extension SchemaPanel {
             Part(
                 schemaHeading: "Schema", edition: "Version 2 · Avro",
                 schemaHref: .schema(of: "payments.orders", "value"),
-                changeHref: .schemaChange(of: "payments.orders", "value"), promises: "Any change is allowed.",
-                predates: "It was registered before the topic was created.", schema: .example, versions: [.example])
+                predates: "It was registered before the topic was created.", schema: .example)
         ])
 }
 
@@ -58,16 +56,24 @@ extension SchemaTextView {
         SchemaDefinition(
             .avro,
             #"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long", "doc": "Its number"}]}"#,
-            references: [SchemaReference(name: "Money", subject: "payments.money", version: 1)]))
+            references: [SchemaReference(name: "Money", subject: "payments.money", version: 1)]), masking: FieldMask(["id"]))
 }
 
 extension VersionRow {
     fileprivate static let example = VersionRow(
         number: 2, versionHref: .schema(of: "payments.orders", "value").with("to", 2), isShown: true,
-        registered: .example)
+        registered: .example, author: "Ann")
 }
 
 extension DiffView {
     fileprivate static let example = DiffView(
         SchemaDiff(from: "id\nint\n", to: "id\nlong\n"))
+}
+
+extension TopicUser {
+    fileprivate static var example: TopicUser {
+        var user = TopicUser(application: "reports.daily", tenant: "reports", contact: "#reports")
+        user.groups = ["reports.nightly"]
+        return user
+    }
 }

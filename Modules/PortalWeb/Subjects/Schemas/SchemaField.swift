@@ -10,6 +10,8 @@ package struct SchemaField: Hashable, Sendable {
     /// In words: `list of string, optional`.
     package let kind: String
     package let doc: String
+    /// Whether the portal hides its values.
+    var isMasked = false
 }
 
 extension SchemaField {

@@ -123,18 +123,18 @@ extension PortalPages {
             .level
         let values = visit.values
         var deadLetters = FormField.name(
-            SchemaValidation.deadLetterSetting, "Topic for events that fail the check", values,
-            help: "A topic of your team. Empty: such events are refused, and the writer gets an error.",
+            SchemaValidation.deadLetterSetting, "Topic for records that fail the check", values,
+            help: "A topic of your team. Empty: such records are refused, and the writer gets an error.",
             isOptional: true)
         if values.filled("level") == nil { deadLetters.value = settings[SchemaValidation.deadLetterSetting] ?? "" }
         let fields = [
             .choice(
                 "level", "Which changes are allowed?", values.filled("level") ?? level.rawValue,
                 help:
-                    "Backward: a new version reads older events. Forward: older versions read its events. Full: both.",
+                    "Backward: a new version reads older records. Forward: older versions read its records. Full: both.",
                 CompatibilityLevel.allCases.map { ($0.rawValue, $0.label) }),
             .choice(
-                "validation", "What do the brokers check in each event?",
+                "validation", "What do the brokers check in each record?",
                 values.filled("validation") ?? SchemaValidation(of: part, in: settings).rawValue,
                 help:
                     "Turn this on once all writers use the schema. The content of keys is checked if that of values is.",

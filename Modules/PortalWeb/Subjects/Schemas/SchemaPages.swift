@@ -11,12 +11,9 @@ struct SchemaPanel: Sendable {
     struct Part: Sendable {
         let schemaHeading, edition: String
         let schemaHref: PagePath
-        let changeHref: PagePath?
-        let promises: String
         /// Set if the schema is older than the topic.
         let predates: String?
         let schema: SchemaTextView
-        let versions: [VersionRow]
     }
 
     var parts: [Part] = []
@@ -50,23 +47,22 @@ struct SchemaPage: PageContent {
         let schema: SchemaTextView
     }
 
-    let heading, topic: String
-    let topicHref: PagePath
     let subject, promises: String
     let levelName: String
-    let otherHref: PagePath
-    let otherHeading: String
+    /// The schemas of the values and of the keys.
+    let links: [PageLink]
     /// Set if it is not the default one. A form that is sent with GET loses the query of its action.
     let environment: String?
     var changeHref, rulesHref: PagePath?
     var versions: [VersionRow] = []
     var comparison: Comparison?
     var shown: Shown?
+    var unmatchedMasks: String?
     var noSchema: NoSchemaView?
 }
 
 extension PortalPages {
-    private static let panelVersionCount = 3
+    private static let panelFieldCountMax = 12
     private static let listedVersionCount = 50
 
     var schemaPages: [PageRoute] {
@@ -95,7 +91,7 @@ extension PortalPages {
             let registry = try service.registry(of: view.topic, for: account)
             return try await registry.environment.askRegistry { try await schemaPanel(of: view, from: registry) }
         } catch TenancyRefusal.forbidden {
-            return SchemaPanel(withheld: "You see it once a program of yours has access to the topic.")
+            return SchemaPanel(withheld: "You see it once an application of yours has access to the topic.")
         } catch {
             return SchemaPanel(withheld: "The schema registry does not answer now.")
         }
@@ -105,7 +101,7 @@ extension PortalPages {
         var panel = SchemaPanel()
         let topic = view.topic
         for part in RecordPart.allCases {
-            let subject = try await registry.subject(part, of: topic.name, recent: Self.panelVersionCount)
+            let subject = try await registry.subject(part, of: topic.name, recent: 1)
             guard let latest = subject.recent.first else {
                 if part == .value { panel.noSchema = noSchema(subject, view) }
                 continue
@@ -115,11 +111,9 @@ extension PortalPages {
             panel.parts.append(
                 SchemaPanel.Part(
                     schemaHeading: part.heading, edition: latest.edition, schemaHref: href(part, of: topic),
-                    changeHref: view.mayEdit ? href(part, of: topic, PagePath.schemaChange) : nil,
-                    promises: view.promises(subject),
                     predates: isOlder ? "It was registered before the topic was created." : nil,
-                    schema: SchemaTextView(latest.definition),
-                    versions: subject.recent.map { VersionRow($0, href: href(part, of: topic, version: $0.number)) }))
+                    schema: SchemaTextView(
+                        latest.definition, masking: FieldMask(topic.maskedFields), fieldCountMax: Self.panelFieldCountMax)))
         }
         let unmatched = try await registry.unmatchedMasks(of: topic)
         if !unmatched.isEmpty { panel.unmatchedMasks = unmatched.joined(separator: ", ") }
@@ -137,23 +131,26 @@ extension PortalPages {
         let (topic, part) = (view.topic, try RecordPart(path: visit.part("part")))
         let registry = try service.registry(of: topic, for: visit.account)
         let subject = try await registry.subject(part, of: topic.name, recent: Self.listedVersionCount)
-        let other: RecordPart = part == .value ? .key : .value
+        let links = RecordPart.allCases.map {
+            PageLink($0 == .value ? "Values" : "Keys", href($0, of: topic), isCurrent: $0 == part)
+        }
         var page = SchemaPage(
-            heading: "\(part.heading) of \(topic.name)", topic: topic.name, topicHref: href(topic),
             subject: subject.name.rawValue, promises: view.promises(subject), levelName: subject.level.rawValue,
-            otherHref: href(other, of: topic), otherHeading: "The schema of its \(other.rawValue)s",
-            environment: visit.environment)
+            links: links, environment: visit.environment)
         if view.mayEdit { page.rulesHref = href(part, of: topic, PagePath.schemaRules) }
         guard let latest = subject.numbers.last else {
             page.noSchema = noSchema(subject, view)
-            return .page(PageView(page.heading, at: .topics, page))
+            return topicPage(.schema, of: view, visit, page)
         }
         if view.mayEdit { page.changeHref = href(part, of: topic, PagePath.schemaChange) }
         let new = try await registry.version(VersionKey(subject.name, visit.version("to") ?? latest))
         let shown = new.number
-        page.shown = SchemaPage.Shown(edition: new.edition, schema: SchemaTextView(new.definition))
+        page.shown = SchemaPage.Shown(edition: new.edition, schema: SchemaTextView(new.definition, masking: FieldMask(topic.maskedFields)))
+        let unmatched = try await registry.unmatchedMasks(of: topic)
+        if !unmatched.isEmpty { page.unmatchedMasks = unmatched.joined(separator: ", ") }
+        let authors = try await service.authors(of: subject.recent, of: topic)
         page.versions = subject.recent.map {
-            VersionRow($0, href: href(part, of: topic, version: $0.number), isShown: $0.number == shown)
+            VersionRow($0, href: href(part, of: topic, version: $0.number), isShown: $0.number == shown, author: authors[$0.number])
         }
         if let number = try visit.version("from") ?? subject.numbers.last(where: { $0 < shown }) {
             let old = try await registry.version(VersionKey(subject.name, number))
@@ -165,7 +162,7 @@ extension PortalPages {
                     .choice("from", "From", "\(old.number)", options), .choice("to", "To", "\(shown)", options),
                 ])
         }
-        return .page(PageView(page.heading, at: .topics, page))
+        return topicPage(.schema, of: view, visit, page)
     }
 }
 

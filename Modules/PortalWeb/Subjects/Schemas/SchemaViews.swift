@@ -4,20 +4,23 @@ internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import SchemaRegistry
+internal import Tenancy
 
 /// One version of a schema: its fields, references and text.
 struct SchemaTextView: Sendable {
-    private static let fieldCountMax = 100
-
     let fields: [SchemaField]
     /// Says how many fields the table leaves out.
     let moreFields: String?
     let references: [String]
     let source: String
 
-    init(_ definition: SchemaDefinition) {
+    init(_ definition: SchemaDefinition, masking mask: FieldMask, fieldCountMax: Int = 100) {
         let all = SchemaField.all(in: definition)
-        fields = Array(all.prefix(Self.fieldCountMax))
+        fields = all.prefix(fieldCountMax).map { field in
+            var field = field
+            field.isMasked = mask.hides(field: field.path.split(separator: ".").map(String.init))
+            return field
+        }
         moreFields = all.count > fields.count ? Words.count(Int64(all.count - fields.count), "more field") : nil
         references = definition.references.map {
             "\($0.name) (version \($0.version) of \($0.subject))"
@@ -32,11 +35,13 @@ struct VersionRow: Sendable {
     let versionHref: PagePath
     let isShown: Bool
     let registered: TimeText?
+    /// Nil for a version that was not registered in the portal.
+    let author: String?
 }
 
 extension VersionRow {
-    init(_ version: SchemaVersion, href: PagePath, isShown: Bool = false) {
-        (number, versionHref, self.isShown) = (version.number, href, isShown)
+    init(_ version: SchemaVersion, href: PagePath, isShown: Bool, author: String?) {
+        (number, versionHref, self.isShown, self.author) = (version.number, href, isShown, author)
         registered = version.timestamp == .none ? nil : TimeText(version.timestamp)
     }
 }
@@ -75,6 +80,7 @@ struct SchemaCheckView: Sendable {
         let breaks, advice: String
         let reasons: [Incompatibility]
         var users: [TopicUser] = []
+        /// The consumer groups that belong to none of the users.
         var readingGroups: [String] = []
         /// Shown in place of the list of users.
         var nobody: String?
@@ -108,14 +114,14 @@ extension SchemaCheckView {
             breakages.append(
                 Breakage(
                     readers, "It would break readers",
-                    "Programs that read with \(latest) cannot read the new events. Update them before any writer.",
-                    nobody: "No application has access to read the topic, and no group reads it."))
+                    "Applications that read with \(latest) cannot read the new records. Update them before any writer.",
+                    nobody: "No application has access to read the topic, and no consumer group reads it."))
         }
         if let writers = check.writers {
             breakages.append(
                 Breakage(
                     writers, "It would break writers",
-                    "Events written with \(latest), stored ones included, cannot be read with the new schema. "
+                    "Records written with \(latest), stored ones included, cannot be read with the new schema. "
                         + "Update the writers before any reader.",
                     nobody: "No application has access to write to the topic."))
         }
@@ -138,7 +144,7 @@ extension SchemaCheckView.Breakage {
     fileprivate init(_ breakage: SchemaCheck.Breakage, _ title: String, _ advice: String, nobody: String) {
         self.init(
             breaks: title, advice: advice, reasons: breakage.reasons, users: breakage.applications,
-            readingGroups: breakage.groups,
+            readingGroups: breakage.groups.filter { group in !breakage.applications.contains { $0.groups.contains(group) } },
             nobody: breakage.applications.isEmpty && breakage.groups.isEmpty ? nobody : nil)
     }
 }
@@ -157,13 +163,13 @@ extension CompatibilityLevel {
     /// What the level promises, for a reader who does not know the registry's names.
     var meaning: String {
         switch self {
-        case .none: "Any change is allowed, even one that breaks programs."
-        case .backward: "A new version has to read the events of the version before it."
-        case .backwardTransitive: "A new version has to read the events of all earlier versions."
-        case .forward: "Events of a new version have to be readable with the version before it."
-        case .forwardTransitive: "Events of a new version have to be readable with all earlier versions."
-        case .full: "A new version and the one before it have to read each other’s events."
-        case .fullTransitive: "All versions have to read each other’s events."
+        case .none: "Any change is allowed, even one that breaks applications."
+        case .backward: "A new version has to read the records of the version before it."
+        case .backwardTransitive: "A new version has to read the records of all earlier versions."
+        case .forward: "Records of a new version have to be readable with the version before it."
+        case .forwardTransitive: "Records of a new version have to be readable with all earlier versions."
+        case .full: "A new version and the one before it have to read each other’s records."
+        case .fullTransitive: "All versions have to read each other’s records."
         }
     }
 
@@ -192,9 +198,9 @@ extension SchemaValidation {
 
     /// - Parameter deadLetterTopic: Empty if the brokers refuse invalid records.
     func meaning(deadLetterTopic: String) -> String {
-        guard self != .off else { return "The brokers do not check events against it." }
-        let events = self == .id ? "Events that name none of its versions" : "Events that do not fit it"
-        return "\(events) \(deadLetterTopic.isEmpty ? "are refused" : "go to \(deadLetterTopic)")."
+        guard self != .off else { return "The brokers do not check records against it." }
+        let records = self == .id ? "Records that name none of its versions" : "Records that do not fit it"
+        return "\(records) \(deadLetterTopic.isEmpty ? "are refused" : "go to \(deadLetterTopic)")."
     }
 }
 

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalService
+
 extension Subject {
-    /// The schemas of topics. They are in each environment's registry, so this subject has no rows.
+    /// The schemas of topics. They are in each environment's registry; the rows only add their authors.
     static let schemas = Subject(
         routes: \.schemaRoutes,
         pages: \.schemaPages,
         contents: [SchemaPage.self, ProposalPage.self],
         templates: [
             Template("diff", PackageResources.diff_mustache),
+            Template("schema-fields", PackageResources.schema_fields_mustache),
             Template("schema-none", PackageResources.schema_none_mustache),
             Template("schema-panel", PackageResources.schema_panel_mustache),
-            Template("schema-text", PackageResources.schema_text_mustache),
-            Template("schema-versions", PackageResources.schema_versions_mustache),
-        ])
+        ],
+        jobs: [.schemaWatch])
 }
 
 extension PagePath {
