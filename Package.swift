@@ -348,6 +348,7 @@ let unitTests: [Target] = [
     tests("Groups", ["Primitives", "Groups"], exclude: ["Scenarios", "Vectors"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
+    tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordSearch"]),
     tests(
         "Transport",
         ["CShims", "Primitives", "Certificates", "WireProtocol", "AdminProtocol", "ClusterSecurity", "Transport"]),

@@ -134,6 +134,10 @@ class World:
             topic = self.thing("topic", path, actor)
             assert self.admin.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'}).status_code == 201
             return {"part": "value", "version": 1}[name]
+        if name in ("partition", "offset"):
+            # The same key always goes to the same partition.
+            topic = self.thing("topic", path, actor)
+            return self.admin.post(f"topics/{topic}/records", {"key": "1", "value": "1"}).json()[name]
         if path.startswith("/deleted-tenants"):
             tenant = tenant_of(self.admin)
             assert self.admin.call("DELETE", f"tenants/{tenant}").ok
@@ -196,6 +200,8 @@ def body_of(document, operation, world):
         body = {"schema": '"long"'}
     if reference.endswith("CostCentreEdit"):
         body["state"] = "closed"
+    if reference.endswith("NewRecord"):
+        body["value"] = "1"
     if "oldPassword" in body:
         body["oldPassword"] = "not this one"
     return body

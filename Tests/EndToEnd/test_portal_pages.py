@@ -125,7 +125,7 @@ def test_a_stranger_sends_a_first_event_and_shares_the_topic(portal, open_browse
     assert "Of course." in ann.text()
 
     ben.open(f"{portal.address}/topics/shop.orders")
-    program = snippet(ben, "Python", "read").replace("event.value())", "event.value()); break")
+    program = snippet(ben, "Python", "read").replace("record.value())", "record.value()); break")
     done = run(program, "Python", tmp_path, PASSWORD=secret)
     assert "hello from shop.billing" in done.stdout, done.stderr
     assert secret != password

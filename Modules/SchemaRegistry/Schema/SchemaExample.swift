@@ -46,7 +46,9 @@ private struct ExampleMaker {
     private var entered: [Int] = []
     private var typeCount = 0
 
-    init(time: String, spell: @escaping (ExampleKind, JSONValue) -> JSONValue) { (self.time, self.spell) = (time, spell) }
+    init(time: String, spell: @escaping (ExampleKind, JSONValue) -> JSONValue) {
+        (self.time, self.spell) = (time, spell)
+    }
 
     private mutating func entering(_ type: Int, _ make: (inout Self) -> JSONValue?) -> JSONValue? {
         typeCount += 1
@@ -84,7 +86,8 @@ private struct ExampleMaker {
         case .named(let place):
             switch schema.definitions[place].body {
             case .enumeration(let symbols, _): return symbols.first.map(JSONValue.string)
-            case .fixed(let byteCount): return spell(.bytes, .string(String(repeating: "x", count: min(byteCount, 1_000))))
+            case .fixed(let byteCount):
+                return spell(.bytes, .string(String(repeating: "x", count: min(byteCount, 1_000))))
             case .record(let fields, _): return entering(place) { $0.record(of: fields, in: schema) }
             }
         }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import PortalAPI
-internal import Primitives
+package import Primitives
 internal import Text
 internal import Usage
 
 /// Reads a time as people type it: `now`, `yesterday`, `2h ago`, `2027-12-31` or `2027-12-31 18:00 +01:00`.
-enum TypedTime {
+package enum TypedTime {
     private static let units: [(words: [String], milliseconds: Int64)] = [
         (["m", "min", "minute", "minutes"], 60_000), (["h", "hour", "hours"], 3_600_000),
         (["d", "day", "days"], Day.milliseconds), (["w", "week", "weeks"], 7 * Day.milliseconds),
@@ -15,7 +15,7 @@ enum TypedTime {
     /// Nil if the text is no time. Without a zone it is in UTC.
     ///
     /// - Parameter isEnd: Whether a day stands for its end rather than for its start.
-    static func parse(_ text: String, isEnd: Bool = false, at now: Timestamp) -> Timestamp? {
+    package static func parse(_ text: String, isEnd: Bool = false, at now: Timestamp) -> Timestamp? {
         var words = text.lowercased().split(whereSeparator: \.isWhitespace)
         if ["ago", "utc"].contains(words.last) { words.removeLast() }
         guard let first = words.first else { return nil }

@@ -81,9 +81,3 @@ extension SelfService {
         }
     }
 }
-
-extension SeenRecord {
-    package var deadLetter: DeadLetter? {
-        DeadLetter(headers: headers.map { ($0.name, Array(($0.value ?? "").utf8)) })?.masked
-    }
-}

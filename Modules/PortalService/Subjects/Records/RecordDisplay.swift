@@ -4,7 +4,7 @@ package import Primitives
 internal import RecordBatch
 internal import RecordSearch
 internal import SchemaRegistry
-internal import Tenancy
+package import Tenancy
 
 /// A record as a person may see it: decoded, and with the topic's masked fields hidden in every part.
 package struct SeenRecord: Sendable {
@@ -31,6 +31,8 @@ package struct SeenRecord: Sendable {
     package var byteCount = 0
     /// Whether a text was cut to `textLengthMax`.
     package var isCut = false
+    /// Why the record failed, if it is a dead letter.
+    package var deadLetter: DeadLetter?
 
     package init(partition: Int32, offset: Int64, timestamp: Timestamp, key: String?, value: String?) {
         (self.partition, self.offset, self.timestamp) = (partition, offset, timestamp)
@@ -69,6 +71,7 @@ struct RecordDisplay: Sendable {
             return SeenRecord.Header(name: name, value: header.value.map { text(ofHeader: name, $0.array) })
         }
         (seen.format, seen.byteCount) = (value?.format, record.contentByteCount)
+        seen.deadLetter = DeadLetter(record).map { mask.isEmpty ? $0 : $0.masked }
         return seen
     }
 
@@ -83,6 +86,7 @@ struct RecordDisplay: Sendable {
 
     /// A mask finds no fields in binary bytes, so it hides them all.
     private func text(ofHeader name: String, _ bytes: [UInt8]) -> String {
+        if !mask.isEmpty, DeadLetter.mayQuoteRecord(header: name) { return FieldMask.placeholder }
         if ByteText.isText(bytes) { return mask.showing(header: name, value: bytes) }
         return mask.isEmpty ? ByteText.escaped(bytes) : FieldMask.placeholder
     }

@@ -85,7 +85,8 @@ private struct SchemaWatch {
                     let found = try await self.notices(about: version)
                     if !found.isEmpty { notices[version.subject.rawValue] = found }
                 case .versionRemoved(let key)?:
-                    removed.append((SchemaAuthor.id(environment.name, key.subject.rawValue, key.number), record.timestamp))
+                    removed.append(
+                        (SchemaAuthor.id(environment.name, key.subject.rawValue, key.number), record.timestamp))
                 default: break
                 }
             }
@@ -102,18 +103,21 @@ private struct SchemaWatch {
             }), let consequence = try await consequence(of: version)
         else { return [] }
         let text = "Version \(version.number) of the \(part == .key ? "key " : "")schema of \(name) \(consequence)"
-        let query = environment.name == service.environments[0].name ? "" : "&environment=\(environment.name.formEncoded)"
+        let query =
+            environment.name == service.environments[0].name ? "" : "&environment=\(environment.name.formEncoded)"
         return [Audience.topicUsers, .team(topic.tenant)].map {
             Notice(
                 .schemaBreaking, key: "schema/\(environment.name)/\(version.subject)", to: $0, about: name, text: text,
-                path: "/topics/\(name)/schemas/\(part.rawValue)?to=\(version.number)\(query)", topic: Notice.Topic(topic))
+                path: "/topics/\(name)/schemas/\(part.rawValue)?to=\(version.number)\(query)",
+                topic: Notice.Topic(topic))
         }
     }
 
     private func consequence(of version: SchemaVersion) async throws -> String? {
         let (registry, context) = (environment.registry, version.subject.context)
         do {
-            guard let number = try await registry.versionNumbers(of: version.subject).last(where: { $0 < version.number })
+            guard
+                let number = try await registry.versionNumbers(of: version.subject).last(where: { $0 < version.number })
             else { return nil }
             let earlier = try await registry.version(VersionKey(version.subject, number))
             let old = try await registry.parse(earlier.definition, in: context)

@@ -169,7 +169,9 @@ extension SelfService {
         for group in groups {
             // Until the brokers have reported who commits for it, a group belongs to its tenant's only reader.
             let own = applications.indices.filter { group.hasPrefix("\(applications[$0].tenant).") }
-            let seen = applications.indices.filter { groupUsers[group]?.contains(applications[$0].application) ?? false }
+            let seen = applications.indices.filter {
+                groupUsers[group]?.contains(applications[$0].application) ?? false
+            }
             for index in seen.isEmpty && own.count == 1 ? own : seen { applications[index].groups.append(group) }
         }
         return SchemaCheck.Breakage(reasons: reasons, applications: applications, groups: groups)

@@ -22,12 +22,12 @@ extension PortalPages {
             .post(.rotateKey(of: ":application")) { visit in
                 let settings = try await service.rotateKey(
                     of: try visit.part("application"), in: visit.environment, by: visit.account)
-                return try await keyPage(settings, "A new key for \(settings.application.user)")
+                return try await keyPage(settings, "A new key for \(settings.application.user)", for: visit.account)
             },
             .post(.addKey(to: ":application")) { visit in
                 let settings = try await service.addKey(
                     to: try visit.part("application"), in: visit.environment, by: visit.account)
-                return try await keyPage(settings, "A second key for \(settings.application.user)")
+                return try await keyPage(settings, "A second key for \(settings.application.user)", for: visit.account)
             },
             .post(.endKey(":key", of: ":application")) { visit in
                 let application = try await self.application(visit)

@@ -37,7 +37,10 @@ extension PortalPages {
     /// - Parameters:
     ///   - awaited: The topic whose first record the page waits for; nil: it waits for none.
     ///   - next: The page that sent the user here for an application.
-    func keyPage(_ ready: ReadySettings, _ heading: String, awaiting awaited: String? = nil, next: PagePath? = nil)
+    func keyPage(
+        _ ready: ReadySettings, _ heading: String, for account: Account, awaiting awaited: String? = nil,
+        next: PagePath? = nil
+    )
         async throws -> PageAnswer
     {
         let (application, config) = (ready.application, ready.clientConfig)
@@ -47,7 +50,11 @@ extension PortalPages {
         let topics = try await service.topics(tenant: application.tenant).items
         let topic = awaited ?? topics.first { $0.environment == environment.name }?.name
         let topicHref = topic.map { href(.topic($0), in: environment.name) }
-        var snippets = topic.map { [Snippets(to: .write, $0, as: client)] } ?? []
+        var snippets: [Snippets] = []
+        if let topic {
+            let entry = try await service.entry(of: topic, in: environment.name, for: account)
+            snippets = await self.snippets(to: [.write], entry.topic, as: client, for: account)
+        }
         if let awaited, let topicHref {
             snippets[0].arrival = ArrivalView(
                 isThere: false, event: "", arrivalHref: href(.arrival(at: awaited), in: environment.name),

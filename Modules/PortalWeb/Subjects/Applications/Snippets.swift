@@ -15,7 +15,7 @@ package struct Snippets: Sendable {
 
     private struct Language: Sendable {
         let name: String
-        let how: String
+        var how: String
         let write, read: Template
     }
 
@@ -31,37 +31,61 @@ package struct Snippets: Sendable {
         Language(
             name: "Java",
             how:
-                "Save it as Events.java; with kafka-clients and its jars in the folder lib: java -cp 'lib/*' Events.java",
+                "Save it as Records.java; with kafka-clients and its jars in the folder lib: java -cp 'lib/*' Records.java",
             write: Template("write-java", PackageResources.write_java_mustache, in: .code),
             read: Template("read-java", PackageResources.read_java_mustache, in: .code)),
         Language(
-            name: "Go", how: "Save it as main.go, then: go mod init events && go mod tidy && go run .",
+            name: "Go", how: "Save it as main.go, then: go mod init records && go mod tidy && go run .",
             write: Template("write-go", PackageResources.write_go_mustache, in: .code),
             read: Template("read-go", PackageResources.read_go_mustache, in: .code)),
         Language(
             name: "Swift",
-            how: "Save it as main.swift of a program that depends on Myelin’s package, product MyelinClient.",
+            how: "Save it as main.swift of a package that depends on Myelin’s package, product MyelinClient.",
             write: Template("write-swift", PackageResources.write_swift_mustache, in: .code),
             read: Template("read-swift", PackageResources.read_swift_mustache, in: .code)),
     ]
 
-    static let templates = languages.flatMap { [$0.write, $0.read] }
+    private static let pythonWithSchema = Language(
+        name: "Python", how: "",
+        write: Template("write-schema-python", PackageResources.write_schema_python_mustache, in: .code),
+        read: Template("read-schema-python", PackageResources.read_schema_python_mustache, in: .code))
+
+    static let templates = (languages + [pythonWithSchema]).flatMap { [$0.write, $0.read] }
+
+    /// The other languages have no program for a schema, and their plain text would spoil the topic.
+    private static func languages(for schema: SnippetSchema) -> [Language] {
+        var python = pythonWithSchema
+        let extra = schema.isAvro ? "avro" : schema.isJSON ? "json" : "protobuf"
+        let classes = "Save the schema’s text as record.proto and run protoc --python_out=. record.proto. "
+        python.how = (schema.message == nil ? "" : classes) + "Run pip install 'confluent-kafka[\(extra)]', then this."
+        guard schema.avroJSON != nil, var java = languages.first(where: { $0.name == "Java" }) else { return [python] }
+        java.how = java.how.replacing("kafka-clients and its", with: "kafka-clients, kafka-avro-serializer and their")
+        return [python, java]
+    }
 
     let use: String
     /// The HTML id of this set of language tabs, unique on its page.
     let group: String
-    package let snippets: [Snippet]
+    package private(set) var snippets: [Snippet] = []
     /// Whether the section is expanded when the page loads.
     var isOpen = true
-    /// nil unless the page waits for the first event.
+    /// nil unless the page waits for the first record.
     var arrival: ArrivalView?
+    /// Why there are no programs.
+    private(set) var withheld: String?
+
+    init(to use: Use, withheld reason: String?) {
+        (self.use, group, withheld) = (use == .write ? "Send a record" : "Read records", use.rawValue, reason)
+    }
 
     package init(to use: Use, _ topic: String, as client: ClientSettings) {
-        self.use = use == .write ? "Send an event" : "Read events"
-        let group = use.rawValue
-        let blanks = Blanks(topic: topic, client)
-        self.group = group
-        snippets = Self.languages.enumerated().map { index, language in
+        self.init(to: use, topic, as: client, schema: nil)
+    }
+
+    init(to use: Use, _ topic: String, as client: ClientSettings, schema: SnippetSchema?) {
+        self.init(to: use, withheld: nil)
+        let (blanks, group) = (Blanks(topic: topic, client, schema), group)
+        snippets = (schema.map(Self.languages(for:)) ?? Self.languages).enumerated().map { index, language in
             let code = (use == .write ? language.write : language.read).render(blanks)
             return Snippet(
                 group: group, language: language.name, isFirst: index == 0, how: language.how,
@@ -107,9 +131,11 @@ private struct Blanks: Sendable {
     let rpcUsesTLS: Bool
     /// The CA file for the RPC connection; nil to use the system's trust store.
     let rpcTrustFile: String?
+    let schema: SnippetSchema?
+    let registryTrustFile: String?
 
-    init(topic: String, _ client: ClientSettings) {
-        self.topic = topic
+    init(topic: String, _ client: ClientSettings, _ schema: SnippetSchema?) {
+        (self.topic, self.schema) = (topic, schema)
         (user, rpc, password) = (client.user, client.rpc, client.config["sasl.password"])
         let names = ["bootstrap.servers", "security.protocol", "sasl.mechanism"]
         let common = names.compactMap { name in client.config[name].map { Setting(name: name, value: $0) } }
@@ -125,6 +151,7 @@ private struct Blanks: Sendable {
                     Setting(name: "ssl.truststore.location", value: $0),
                 ]
             } ?? [])
+        registryTrustFile = schema?.registryUsesTLS == true ? trustFile : nil
         rpcUsesTLS = client.rpcUsesTLS
         rpcTrustFile = rpcUsesTLS ? trustFile : nil
     }

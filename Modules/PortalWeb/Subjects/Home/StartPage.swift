@@ -85,7 +85,7 @@ extension PortalPages {
             let settings = try await service.createApplication(
                 plan.application, of: plan.team, in: environment.name, as: program, by: visit.account)
             let heading = plan.topic == nil ? "\(settings.application.user) is ready" : "Ready for your first record"
-            return try await keyPage(settings, heading, awaiting: plan.topicName, next: visit.next)
+            return try await keyPage(settings, heading, for: visit.account, awaiting: plan.topicName, next: visit.next)
         }
     }
 }

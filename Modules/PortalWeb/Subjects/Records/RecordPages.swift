@@ -30,6 +30,10 @@ extension PortalPages {
             content.scan = search.scan(query, found, table: table(of: found.records, in: topic))
             let download = search.keepingConditions(href(.recordDownload(of: topic.name), in: topic.environment))
             content.tools = [search.liveSwitch, PageLink("Download", download)]
+            if found.records.contains(where: { $0.deadLetter != nil }) {
+                content.tools.append(
+                    PageLink("Why they failed", href(.deadLetters(in: topic.name), in: topic.environment)))
+            }
         } catch TenancyRefusal.invalid(let field, let message, _) {
             content.note(message, at: field)
         } catch {

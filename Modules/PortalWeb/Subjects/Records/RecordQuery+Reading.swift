@@ -64,36 +64,18 @@ extension RecordQuery {
         return number
     }
 
-    /// The first and the last millisecond of a date; both are the same for a time.
+    /// The first and the last millisecond of a day; both are the same for a time.
     private static func period(_ text: String, _ field: String) throws -> ClosedRange<Timestamp> {
-        let words = text.split(whereSeparator: \.isWhitespace).filter { $0.uppercased() != "UTC" }
-        let whole = words.joined(separator: " ")
-        // A plus sign of a time zone that the client did not encode has arrived as a space.
-        let zoned = words.dropLast().joined(separator: " ") + "+" + (words.last?.trimmingPrefix("+") ?? "")
-        guard let time = Text.TimeText.parse(whole) ?? Text.TimeText.parse(zoned) ?? epoch(whole) ?? age(words.joined())
-        else {
+        if let number = Int64(text), (0..<1 << 53).contains(number) {
+            // Ten digits are seconds, since as milliseconds they would be in early 1970.
+            let time = Timestamp(text.count == 10 ? number * 1_000 : number)
+            return time...time
+        }
+        let now = Timestamp.now
+        guard let start = TypedTime.parse(text, at: now), let end = TypedTime.parse(text, isEnd: true, at: now) else {
             throw TenancyRefusal.invalid(
                 field: field, "is not a time such as 2027-01-31 14:30, or an age such as 2h", validValue: "")
         }
-        let isDate = Text.TimeText.parts(of: whole).map { $0.clockNanoseconds == nil } ?? false
-        return time...time.advanced(byMilliseconds: isDate ? 86_399_999 : 0)
-    }
-
-    /// Ten digits are seconds, since as milliseconds they would be in early 1970.
-    private static func epoch(_ text: String) -> Timestamp? {
-        guard let number = Int64(text), (0..<1 << 53).contains(number) else { return nil }
-        return Timestamp(text.count == 10 ? number * 1_000 : number)
-    }
-
-    /// `15m`, `2 hours ago`
-    private static func age(_ text: String) -> Timestamp? {
-        let units: [(name: String, seconds: Int64)] = [
-            ("seconds", 1), ("minutes", 60), ("hours", 3_600), ("days", 86_400),
-        ]
-        let word = text.drop(while: \.isNumber).lowercased().replacing("ago", with: "")
-        guard let count = Int32(text.prefix(while: \.isNumber)), !word.isEmpty,
-            let unit = units.first(where: { $0.name.hasPrefix(word) })
-        else { return nil }
-        return Timestamp.now.advanced(byMilliseconds: -1_000 * Int64(count) * unit.seconds)
+        return start...max(start, end.advanced(byMilliseconds: -1))
     }
 }

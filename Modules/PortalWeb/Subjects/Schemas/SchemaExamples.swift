@@ -56,7 +56,8 @@ extension SchemaTextView {
         SchemaDefinition(
             .avro,
             #"{"type": "record", "name": "Order", "fields": [{"name": "id", "type": "long", "doc": "Its number"}]}"#,
-            references: [SchemaReference(name: "Money", subject: "payments.money", version: 1)]), masking: FieldMask(["id"]))
+            references: [SchemaReference(name: "Money", subject: "payments.money", version: 1)]),
+        masking: FieldMask(["id"]))
 }
 
 extension VersionRow {

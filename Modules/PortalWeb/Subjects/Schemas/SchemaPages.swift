@@ -113,7 +113,8 @@ extension PortalPages {
                     schemaHeading: part.heading, edition: latest.edition, schemaHref: href(part, of: topic),
                     predates: isOlder ? "It was registered before the topic was created." : nil,
                     schema: SchemaTextView(
-                        latest.definition, masking: FieldMask(topic.maskedFields), fieldCountMax: Self.panelFieldCountMax)))
+                        latest.definition, masking: FieldMask(topic.maskedFields),
+                        fieldCountMax: Self.panelFieldCountMax)))
         }
         let unmatched = try await registry.unmatchedMasks(of: topic)
         if !unmatched.isEmpty { panel.unmatchedMasks = unmatched.joined(separator: ", ") }
@@ -145,12 +146,15 @@ extension PortalPages {
         if view.mayEdit { page.changeHref = href(part, of: topic, PagePath.schemaChange) }
         let new = try await registry.version(VersionKey(subject.name, visit.version("to") ?? latest))
         let shown = new.number
-        page.shown = SchemaPage.Shown(edition: new.edition, schema: SchemaTextView(new.definition, masking: FieldMask(topic.maskedFields)))
+        page.shown = SchemaPage.Shown(
+            edition: new.edition, schema: SchemaTextView(new.definition, masking: FieldMask(topic.maskedFields)))
         let unmatched = try await registry.unmatchedMasks(of: topic)
         if !unmatched.isEmpty { page.unmatchedMasks = unmatched.joined(separator: ", ") }
         let authors = try await service.authors(of: subject.recent, of: topic)
         page.versions = subject.recent.map {
-            VersionRow($0, href: href(part, of: topic, version: $0.number), isShown: $0.number == shown, author: authors[$0.number])
+            VersionRow(
+                $0, href: href(part, of: topic, version: $0.number), isShown: $0.number == shown,
+                author: authors[$0.number])
         }
         if let number = try visit.version("from") ?? subject.numbers.last(where: { $0 < shown }) {
             let old = try await registry.version(VersionKey(subject.name, number))

@@ -13,23 +13,29 @@ extension APIServer {
             Route(
                 .get, "topics/{topic}/schemas/{part}",
                 "The schema of a topic's values or keys, with versions and rules",
-                .account, query: [.environment, .limit], use: subject).offered(on: page, by: "schema get", "schema list"),
+                .account, query: [.environment, .limit], use: subject
+            ).offered(on: page, by: "schema get", "schema list"),
             Route(
                 .patch, "topics/{topic}/schemas/{part}", "Set the compatibility level, and what the brokers validate",
-                .developer, query: [.environment], use: editRules).offered(on: .schemaRules(of: ":topic", ":part"), by: "schema config"),
+                .developer, query: [.environment], use: editRules
+            ).offered(on: .schemaRules(of: ":topic", ":part"), by: "schema config"),
             Route(
                 .get, "topics/{topic}/schemas/{part}/versions/{version}", "One version of a schema, or `latest`",
-                .account, query: [.environment], use: version).offered(on: page, by: "schema get"),
+                .account, query: [.environment], use: version
+            ).offered(on: page, by: "schema get"),
             Route(
                 .get, "topics/{topic}/schemas/{part}/diff", "The difference between two versions of a schema", .account,
-                query: [.environment, .from, .to], use: diff).offered(on: page, by: "schema diff"),
+                query: [.environment, .from, .to], use: diff
+            ).offered(on: page, by: "schema diff"),
             Route(
                 .post, "topics/{topic}/schemas/{part}/check",
                 "Whether a schema is allowed and whom it would break; nothing is registered", .developer,
-                query: [.environment], use: check).offered(on: change, by: "schema check"),
+                query: [.environment], use: check
+            ).offered(on: change, by: "schema check"),
             Route(
                 .post, "topics/{topic}/schemas/{part}/versions", "Register a schema as the next version", .developer,
-                query: [.environment], use: register).offered(on: change, by: "schema register"),
+                query: [.environment], use: register
+            ).offered(on: change, by: "schema register"),
         ]
     }
 

@@ -144,7 +144,9 @@ extension SchemaCheckView.Breakage {
     fileprivate init(_ breakage: SchemaCheck.Breakage, _ title: String, _ advice: String, nobody: String) {
         self.init(
             breaks: title, advice: advice, reasons: breakage.reasons, users: breakage.applications,
-            readingGroups: breakage.groups.filter { group in !breakage.applications.contains { $0.groups.contains(group) } },
+            readingGroups: breakage.groups.filter { group in
+                !breakage.applications.contains { $0.groups.contains(group) }
+            },
             nobody: breakage.applications.isEmpty && breakage.groups.isEmpty ? nobody : nil)
     }
 }

@@ -12,10 +12,9 @@ extension PortalPages {
         else { return [] }
         let client = ClientSettings(
             config: config, rpc: environment.rpcAddresses, rpcUsesTLS: environment.rpcUsesTLS)
-        return operations.enumerated().map { index, operation in
-            var snippets = Snippets(to: operation == .read ? .read : .write, view.topic.name, as: client)
-            snippets.isOpen = index == 0
-            return snippets
-        }
+        var snippets = await snippets(
+            to: operations.map { $0 == .read ? .read : .write }, view.topic, as: client, for: visit.account)
+        for index in snippets.indices { snippets[index].isOpen = index == 0 }
+        return snippets
     }
 }

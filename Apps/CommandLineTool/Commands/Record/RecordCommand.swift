@@ -1,0 +1,202 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct RecordCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "record", abstract: "Finds and sends records through the portal, decoded and masked.",
+        discussion: """
+            EXAMPLES:
+              myelin record search shop.orders --key 4711
+              myelin record send shop.orders --key 4711 --value '{"id": 4711}'
+            """,
+        subcommands: [RecordFind.self, RecordShow.self, RecordSend.self])
+}
+
+struct RecordFind: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "search", abstract: "Lists the latest records of a topic, or those that match.",
+        discussion: """
+            With --output json, each record is one line.
+
+            EXAMPLES:
+              myelin record search shop.orders --key 4711
+              myelin record search shop.orders --field customer.city=Rome --from 2h
+              myelin record search shop.orders --from 2027-01-31 --to 2027-01-31 --max 10000 --output json > day.jsonl
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Option(help: "The whole key.")
+    var key: String?
+
+    @Option(help: ArgumentHelp("A part of the key, the value or a header's value.", valueName: "text"))
+    var contains: String?
+
+    @Option(help: ArgumentHelp("A field of the value.", valueName: "path=value"))
+    var field: String?
+
+    @Option(help: ArgumentHelp("A header, with its value or without.", valueName: "name=value"))
+    var header: String?
+
+    @Option(help: ArgumentHelp("The earliest timestamp: a time, a date, or an age such as 2h.", valueName: "time"))
+    var from: String?
+
+    @Option(help: ArgumentHelp("The latest timestamp.", valueName: "time"))
+    var to: String?
+
+    @Option(help: ArgumentHelp("Only this partition.", valueName: "number"))
+    var partition: String?
+
+    @Option(help: ArgumentHelp("The offset to begin at.", valueName: "number"))
+    var offset: String?
+
+    @Option(
+        help: ArgumentHelp(
+            "Which come first. Without it: the oldest with --from or --offset, and else the newest.",
+            valueName: "newest|oldest"))
+    var order: String?
+
+    @Option(help: ArgumentHelp("Stops after so many records.", valueName: "count"))
+    var max = 50
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func validate() throws {
+        guard max > 0 else { throw ValidationError("--max has to be at least 1") }
+    }
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var (records, cursor) = ([Verbatim<RecordView>](), String?.none)
+        repeat {
+            let part: Part = try await portal.call(call(for: min(500, max - records.count), at: cursor))
+            for warning in part.warnings ?? [] { context.console.tell(warning) }
+            records += part.items
+            cursor = part.next
+        } while cursor != nil && records.count < max
+        if cursor != nil { context.console.tell("stopped after \(max) records", advice: ["For more: --max COUNT"]) }
+        guard outputOptions.output == .json else {
+            let listing = Listing(name: "records", rows: records, whenEmpty: "no records")
+            return try context.show(listing, as: outputOptions.output)
+        }
+        for record in records {
+            let whole =
+                record.isCut == true ? try await portal.record(record.partition, record.offset, of: topic) : record
+            try context.console.print(whole.document.jsonLine)
+        }
+    }
+
+    private func call(for count: Int, at cursor: String?) -> PortalCall {
+        let query: KeyValuePairs<String, String?> = [
+            "environment": topic.environment.environment, "key": key, "contains": contains, "field": field,
+            "header": header, "from": from, "to": to, "partition": partition, "offset": offset, "order": order,
+            "limit": "\(count)", "cursor": cursor,
+        ]
+        return PortalCall(.get, "topics", topic.name, "records", query: query)
+    }
+
+    private struct Part: Decodable {
+        let items: [Verbatim<RecordView>]
+        let next: String?
+        let warnings: [String]?
+    }
+}
+
+struct RecordShow: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Shows one record, whole.",
+        discussion: """
+            EXAMPLES:
+              myelin record show shop.orders --partition 2 --offset 41
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Option(help: ArgumentHelp("The record's partition.", valueName: "number"))
+    var partition: Int32
+
+    @Option(help: ArgumentHelp("The record's offset.", valueName: "number"))
+    var offset: Int64
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try context.show(try await portal.record(partition, offset, of: topic), as: outputOptions.output)
+    }
+}
+
+struct RecordSend: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "send", abstract: "Sends one record, encoded by the topic's schemas.",
+        discussion: """
+            EXAMPLES:
+              myelin record send shop.orders --key 4711 --value '{"id": 4711}' --header trace=7f3a
+            """)
+
+    @OptionGroup var topic: PortalTopicArgument
+
+    @Option(help: "The key.")
+    var key: String?
+
+    @Option(help: "The value; JSON if the topic has a schema.")
+    var value: String?
+
+    @Option(help: ArgumentHelp("A header. Can be repeated.", valueName: "name=value"))
+    var header: [String] = []
+
+    @Flag(help: "Sends no value, which deletes the key in a compacted topic.")
+    var tombstone = false
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        var headers: [String: String] = [:]
+        for text in header {
+            let name = String(text.prefix { $0 != "=" })
+            guard name.count < text.count, headers[name] == nil else {
+                throw Failure.usage("--header needs name=value, and each name once: '\(text)'")
+            }
+            headers[name] = String(text.dropFirst(name.count + 1))
+        }
+        let record = NewRecord(key: key, value: value, headers: headers, isTombstone: tombstone)
+        let sent: Verbatim<SentRecord> = try await portal.call(topic.call(.post, "records", body: record))
+        try context.show(sent, as: outputOptions.output)
+    }
+}
+
+extension PortalSession {
+    fileprivate func record(
+        _ partition: Int32, _ offset: Int64, of topic: PortalTopicArgument
+    ) async throws -> Verbatim<RecordView> {
+        try await call(topic.call(.get, "records", "\(partition)", "\(offset)"))
+    }
+}
+
+extension RecordView: TableRow, Tabular {
+    static let columns: [Column] = [
+        .text("TIME"), .number("PARTITION"), .number("OFFSET"), .text("KEY"), .text("VALUE"),
+    ]
+
+    var cells: [Cell] {
+        [timestamp.text, "\(partition)", "\(offset)", key ?? "-", value ?? "(tombstone)"].map { Cell($0.printable) }
+    }
+
+    func lines(on terminal: Terminal) -> [String] {
+        let facts =
+            ["time: \(timestamp.text)", "key: \(key ?? "-")"] + headers.sorted(by: <).map { "header \($0): \($1)" }
+        let text = value.map { (try? JSONValue(parsing: $0))?.indentedText ?? $0 } ?? "(tombstone)"
+        return (facts + [""] + text.split(separator: "\n").map(String.init)).map(\.printable)
+    }
+}
+
+extension SentRecord: Tabular {
+    func lines(on terminal: Terminal) -> [String] { ["stored at offset \(offset) of partition \(partition)"] }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+internal import SchemaRegistry
+internal import Tenancy
+internal import Text
+
+/// What the sample programs of a topic with a schema insert.
+struct SnippetSchema: Sendable {
+    let registryURL: String
+    let registryUsesTLS: Bool
+    let isAvro, isJSON: Bool
+    /// The first message of a Protobuf schema, without its package.
+    private(set) var message: String?
+    /// An example as a Python expression, and the lines that import its types.
+    let pythonValue: String
+    let pythonImports: [String]
+    /// An Avro schema with its references, and the example in Avro's JSON encoding.
+    private(set) var avroSchema, avroJSON: String?
+
+    init(_ latest: WritingSchema, registryURL: String) {
+        let schema = latest.schema
+        (self.registryURL, registryUsesTLS) = (registryURL, registryURL.hasPrefix("https:"))
+        (isAvro, isJSON) = (schema.format == .avro, schema.format == .json)
+        if case .protobuf(let protobuf) = schema {
+            message = protobuf.messages.first?.name.split(separator: ".").last.map(String.init)
+        }
+        let value = Self.python(schema.example(at: .now, spell: Self.python), indent: "")
+        pythonValue = value
+        pythonImports = [("datetime.", "import datetime"), ("decimal.", "import decimal")]
+            .filter { value.contains($0.0) }.map(\.1)
+        guard case .avro(let avro) = schema else { return }
+        var decimals = DecimalStrings.numbers
+        avroSchema = avro.selfContainedText
+        avroJSON = try? schema.decode(payload: schema.payload(ofPlain: latest.example, decimalStrings: &decimals)).text
+    }
+
+    /// fastavro takes Python's own types. They travel as numbers, whose text is written as it stands.
+    private static func python(_ kind: ExampleKind, _ value: JSONValue) -> JSONValue {
+        switch (kind, value) {
+        case (.decimal, _): .number("decimal.Decimal(\"\(value.text)\")")
+        case (.date, _): .number("datetime.date.today()")
+        case (.time, _): .number("datetime.time(12, 30)")
+        case (.timestamp, _): .number("datetime.datetime.now()")
+        case (.bytes, _): .number("b\(value.text)")
+        case (.branch, .object(let members)): members[0].value
+        case (.branch, _): value
+        }
+    }
+
+    private static func python(_ value: JSONValue, indent: String) -> String {
+        switch value {
+        case .null: return "None"
+        case .boolean(let flag): return flag ? "True" : "False"
+        case .number(let text): return text
+        case .string: return value.text
+        case .array(let elements): return "[\(elements.map { python($0, indent: indent) }.joined(separator: ", "))]"
+        case .object(let members):
+            let inner = indent + "    "
+            let lines = members.map {
+                "\(inner)\(JSONValue.string($0.name).text): \(python($0.value, indent: inner)),\n"
+            }
+            return members.isEmpty ? "{}" : "{\n\(lines.joined())\(indent)}"
+        }
+    }
+}
+
+extension PortalPages {
+    /// Sample programs that use the topic's schema if it has one. There are none while that cannot be known, because a
+    /// program that writes plain text would spoil a topic with a schema.
+    func snippets(
+        to uses: [Snippets.Use], _ topic: OwnedTopic, as client: ClientSettings, for account: Account
+    ) async -> [Snippets] {
+        func none(_ reason: String) -> [Snippets] { uses.map { Snippets(to: $0, withheld: reason) } }
+        guard let schemas = try? await service.writingSchemas(of: topic, for: account) else {
+            return none(
+                "The sample programs depend on the topic’s schema, and the schema registry does not answer now.")
+        }
+        guard let latest = schemas[.value] else { return uses.map { Snippets(to: $0, topic.name, as: client) } }
+        guard let url = try? await service.environment(topic.environment).registryURL() else {
+            return none("The topic has a schema, and its registry has no address at which serializers reach it.")
+        }
+        let schema = SnippetSchema(latest, registryURL: url)
+        return uses.map { Snippets(to: $0, topic.name, as: client, schema: schema) }
+    }
+}

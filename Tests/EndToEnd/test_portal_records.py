@@ -1,0 +1,331 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Records in the portal: browsing, searching, following and sending, and the sample programs of topics with a schema."""
+
+import json
+import os
+import subprocess
+import sys
+
+import pytest
+import requests
+from browser import Browser
+from confluent_kafka import Producer
+from node import BINARIES
+from portal import Pages, Portal
+from test_portal_api import eventually, problem
+from test_portal_pages import run, sign_in, snippet
+from test_portal_schemas import EMAIL, ID, Team, record
+
+# 2026-03-01T12:00:00Z
+NOON = 1_772_366_400_000
+FOR_EVER = {"retention.ms": "-1"}
+ORDER = record(
+    ID, {"name": "amount", "type": {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": 2}},
+    {"name": "placed", "type": {"type": "long", "logicalType": "timestamp-millis"}},
+    {"name": "customer", "type": {"type": "record", "name": "Customer", "fields": [EMAIL, {"name": "city", "type": "string"}]}},
+    {"name": "paid", "type": ["null", "boolean"], "default": None})
+
+
+def order(number, email="ann@example.com", city="Rome"):
+    return json.dumps({
+        "id": number, "amount": 53.09, "placed": "2026-03-01T12:00:00.000Z", "customer": {"email": email, "city": city}})
+
+
+@pytest.fixture(scope="module")
+def portal():
+    portal = Portal(**{"myelin.audit.enable": "true", "group.initial.rebalance.delay.ms": 0, "myelin.usage.interval.ms": 200})
+    yield portal
+    assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
+    portal.close()
+
+
+@pytest.fixture(scope="module")
+def window():
+    browser = Browser()
+    yield browser
+    browser.close()
+
+
+@pytest.fixture
+def browse(portal, window):
+    """Opens a page below a team's topic, as its member."""
+    def as_member_of(team, page):
+        window.call("Network.clearBrowserCookies")
+        window.show(1280)
+        sign_in(window, portal, team.account.email)
+        window.open(f"{portal.address}/topics/{team.topic}{page}")
+        return window
+
+    return as_member_of
+
+
+def parts(team, **query):
+    """The answers of a scan, until there is nothing more to scan."""
+    while True:
+        answer = team.account.get(f"topics/{team.topic}/records", params=query)
+        assert answer.status_code == 200, answer.text
+        yield answer.json()
+        if "next" not in answer.json():
+            return
+        query["cursor"] = answer.json()["next"]
+
+
+def found(team, **query):
+    return [item for part in parts(team, **query) for item in part["items"]]
+
+
+def numbers(team, **query):
+    return [json.loads(item["value"])["id"] for item in found(team, **query)]
+
+
+def send(team, value, **more):
+    answer = team.account.post(f"topics/{team.topic}/records", {"value": value, **more})
+    assert answer.status_code == 201, answer.text
+    return answer.json()
+
+
+def rows(browser):
+    return browser.run("[...document.querySelectorAll('#records summary')].map(row => row.innerText)")
+
+
+@pytest.fixture(scope="module")
+def shop(portal):
+    """Order n is at n seconds after noon, in partition n % 3. Each hundred has another codec."""
+    team = Team(portal, partitions=3, settings=FOR_EVER)
+    for hundred, codec in enumerate(["none", "gzip", "snappy", "lz4", "zstd"]):
+        producer = Producer(team.key["clientConfig"] | {"compression.type": codec, "batch.num.messages": 20})
+        for number in range(100 * hundred, 100 * hundred + 100):
+            value = json.dumps({"id": number, "customer": {"city": "Köln" if number % 200 == 7 else "Rome"}})
+            producer.produce(
+                team.topic, value, f"order-{number % 250}", number % 3, timestamp=NOON + 1_000 * number,
+                headers={"trace": f"t{number}"})
+        assert producer.flush(30) == 0
+    return team
+
+
+def test_records_come_in_the_order_of_their_time_and_each_once(shop):
+    assert numbers(shop, limit=70) == list(range(499, -1, -1))
+    assert numbers(shop, limit=70, order="oldest") == list(range(500))
+    first = next(parts(shop, limit=2))
+    assert (first["scanned"], first["remaining"]) == (2, 498)
+    assert first["items"][0] == {
+        "partition": 1, "offset": 166, "timestamp": "2026-03-01T12:08:19Z", "timestampMilliseconds": NOON + 499_000,
+        "key": "order-249", "value": '{"id": 499, "customer": {"city": "Rome"}}', "headers": {"trace": "t499"}, "format": "text"}
+
+
+@pytest.mark.parametrize("query, expected", [
+    ({"key": "order-7"}, [257, 7]), ({"key": "order-7", "limit": 1}, [257, 7]), ({"key": "order"}, []),
+    ({"contains": "KÖLN"}, [407, 207, 7]), ({"contains": '"id": 42,'}, [42]), ({"header": "trace=t12"}, [12]),
+    ({"field": "customer.city=Köln", "partition": 0}, [207]), ({"field": "id=499"}, [499]),
+    ({"from": "2026-03-01T12:08:17Z"}, [497, 498, 499]), ({"to": "2026-03-01 13:00:01+01:00"}, [1, 0]),
+    ({"from": NOON + 100_500, "to": NOON + 103_000}, [101, 102, 103]), ({"from": "1h"}, []),
+    ({"from": "2026-03-01", "to": "2026-03-01", "key": "order-0"}, [0, 250]),
+    ({"partition": 2, "offset": 164}, [494, 497]), ({"partition": 2, "offset": 1, "order": "newest"}, [5, 2]),
+], ids=str)
+def test_a_search_finds_what_it_names(shop, query, expected):
+    assert numbers(shop, **query) == expected
+
+
+def test_a_wrong_query_names_its_parameter_and_strangers_get_nothing(portal, shop):
+    wrong = {"from": "lately", "partition": 3, "offset": -1, "order": "up", "cursor": "!", "limit": 0, "key": 2_000 * "k"}
+    for name, value in wrong.items():
+        assert problem(shop.account.get(f"topics/{shop.topic}/records", params={name: value}), 422)["field"] == name
+    problem(shop.account.get(f"topics/{shop.topic}/records/0/999"), 404)
+    reader = Team(portal)
+    for path in ("", "/0/0", "/download"):
+        problem(reader.account.get(f"topics/{shop.topic}/records{path}"), 403)
+    shop.let_in(reader, "read")
+    assert reader.account.get(f"topics/{shop.topic}/records/0/0").json()["key"] == "order-0"
+    problem(reader.account.post(f"topics/{shop.topic}/records", {"value": "1"}), 403)
+
+
+def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
+    team = Team(portal)
+    huge = "é" * 300_000
+    for key, value in ((b"\0\0\0\7", b"\xff\0order"), (b"gone", None), (None, huge)):
+        assert team.produce(value, key=key) is None
+    producer = Producer(team.key["clientConfig"] | {"transactional.id": f"{team.name}.tx"})
+    producer.init_transactions(30)
+    for value, end in (("aborted", producer.abort_transaction), ("committed", producer.commit_transaction), ("open", None)):
+        producer.begin_transaction()
+        producer.produce(team.topic, value)
+        assert producer.flush(30) == 0
+        end and end(30)
+    assert eventually(lambda: len(found(team)) == 4)
+    binary, tombstone, cut, committed = found(team, order="oldest", limit=1)
+    assert (binary["key"], binary["value"], binary["format"]) == (r"\x00\x00\x00\x07", r"\xff\x00order", "binary")
+    assert found(team, key=binary["key"]) == found(team, contains="ORDER") == [binary]
+    assert tombstone["key"] == "gone" and "value" not in tombstone and committed["value"] == "committed"
+    assert cut["isCut"] and len(cut["value"]) == 4_000
+    assert team.account.get(f"topics/{team.topic}/records/0/2").json()["value"] == huge
+    download = team.account.get(f"topics/{team.topic}/records/download")
+    assert f'filename="{team.topic}.jsonl"' in download.headers["content-disposition"]
+    assert [json.loads(line).get("value") for line in download.content.splitlines()] == ["committed", huge, None, binary["value"]]
+    assert "There is no record at offset 3" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records/0/3")
+    producer.abort_transaction(30)
+
+
+def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
+    secret = "planted@secret.example"
+    team = Team(portal, classification="personal", maskedFields=["customer.email", "mail"])
+    team.register(ORDER)
+    send(team, order(1, secret), key=secret, headers={"mail": secret, "user": json.dumps({"mail": secret})})
+    send(team, order(2, secret, city="Oslo"), key="Oslo")
+    for value in (order(3, secret), f"mail to {secret}", b"\xff" + secret.encode()):
+        assert team.produce(value, headers={"raw": b"\xff" + secret.encode()}) is None
+    pages, records = Pages(portal.address, team.account), f"topics/{team.topic}/records"
+    paths = [records, f"{records}/download", *(f"{records}/0/{offset}" for offset in range(5))]
+    texts = [team.account.get(path).text for path in paths] + [pages.text(f"/{path}") for path in [*paths, f"{records}?live=1"]]
+    assert all("•••" in text for text in texts)
+    assert not any("planted" in text for text in [*texts, pages.text(f"/topics/{team.topic}")])
+
+    # A right guess has the same answer as a wrong one.
+    for name, text in (("key", "{}"), ("contains", "{}"), ("field", "customer.email={}"), ("header", "mail={}")):
+        right, wrong, dots = (list(parts(team, **{name: text.format(guess)})) for guess in (secret, "other@secret.example", "•••"))
+        assert right == wrong == dots and not right[0]["items"]
+    assert numbers(team, key="Oslo") == numbers(team, contains="oslo") == [2]
+
+    def searches():
+        return [entry for entry in map(json.dumps, portal.audit("--action", "SearchRecords")) if team.topic in entry]
+
+    assert eventually(lambda: len(searches()) == 14)
+    assert all(team.account.email in entry and "planted" not in entry for entry in searches())
+    schema = pages.text(f"/topics/{team.topic}/schemas/value")
+    assert schema.count(">masked<") == 1 and "Masked, but not a field" in schema and "by <bdi>Ann Lee" in schema
+
+
+def test_a_record_is_sent_by_the_schemas_and_the_tool_does_the_same(portal):
+    team = Team(portal)
+    team.register(ORDER)
+    team.register('"string"', part="key")
+    assert team.set(validation="payload").status_code == 200
+    for body in ({"value": "hello"}, {"value": '{"id": 1}'}, {"key": "1"}, {"value": order(1), "isTombstone": True}):
+        assert problem(team.account.post(f"topics/{team.topic}/records", body), 422)["field"] == "value"
+    token = team.account.session.headers["authorization"].partition(" ")[2]
+
+    def tool(*arguments):
+        done = subprocess.run(
+            [BINARIES / "myelin", "record", *arguments, team.topic, "--portal", portal.address, "--output", "json"],
+            env=os.environ | {"MYELIN_TOKEN": token}, capture_output=True, text=True, timeout=60)
+        assert done.returncode == 0, done.stderr
+        return json.loads(done.stdout)
+
+    assert tool("send", "--key", "4711", "--value", order(4711), "--header", "trace=a=b") == {"partition": 0, "offset": 0}
+    hit = tool("search", "--key", "4711", "--field", "amount=53.090")
+    assert hit == tool("show", "--partition", "0", "--offset", "0")
+    assert (hit["key"], hit["format"], hit["headers"]) == ('"4711"', "avro", {"trace": "a=b"})
+    assert json.loads(hit["value"]) == json.loads(order(4711)) | {"paid": None}
+
+
+@pytest.mark.parametrize("format, schema", [
+    ("AVRO", ORDER), ("JSON", '{"type": "object", "properties": {"email": {"type": "string"}, "paid": {"type": "boolean"}}}'),
+    ("PROTOBUF", 'syntax = "proto3"; package shop; message Order { string email = 1; repeated int64 items = 2; }'),
+], ids=["Avro", "JSON", "Protobuf"])
+def test_the_sample_programs_use_the_schema(portal, browse, tmp_path, format, schema):
+    team = Team(portal)
+    team.register(schema, format=format)
+    assert team.set(validation="payload").status_code == 200
+    if format == "PROTOBUF":
+        (tmp_path / "record.proto").write_text(schema)
+        subprocess.run([sys.executable, "-m", "grpc_tools.protoc", "-I.", "--python_out=.", "record.proto"], cwd=tmp_path, check=True)
+    browser = browse(team, "")
+    assert eventually(lambda: "does not answer now" not in browser.text() or browser.open(browser.run("location.href")), seconds=60)
+    browser.run("document.querySelectorAll('details').forEach(one => { one.open = true })")
+    assert "hello from" not in browser.run("document.body.textContent")
+    password = team.key["clientConfig"]["sasl.password"]
+    done = run(snippet(browser, "Python"), "Python", tmp_path, PASSWORD=password)
+    assert done.returncode == 0, done.stderr
+    assert [item["format"] for item in found(team)] == [format.lower()]
+    done = run(snippet(browser, "Python", "read") + "; break", "Python", tmp_path, PASSWORD=password)
+    assert "ann@example.com" in done.stdout, done.stderr
+
+
+# What a person came to do
+
+
+def test_find_a_record_by_key_or_time(shop, browse):
+    browser = browse(shop, "")
+    browser.click("=Records")
+    assert len(rows(browser)) == 50 and "order-249" in rows(browser)[0]
+    browser.click("=Older records", loads=False)
+    browser.wait_for("#scan", "100 records, newest first")
+    assert len(rows(browser)) == 100
+
+    browser.fill("#find-key", "order-7")
+    browser.press("Enter", loads=True)
+    assert "Found 2 records. Searched all 500 offsets." in browser.text("#scan")
+    browser.click("#records summary", loads=False)
+    assert '"id": 257' in browser.text("#records pre") and "trace: t257" in browser.text("#records dl")
+    browser.check()
+    browser.screenshots("records-search")
+    browser.click("=This record alone")
+    assert browser.run("location.pathname").endswith("/records/2/85") and '"id": 257' in browser.text()
+    browser.check()
+
+    browser.click("=Records")
+    browser.fill("#find-from", "at noon")
+    browser.press("Enter", loads=True)
+    assert "is not a time" in browser.text("#find-from-help").lower()
+    browser.fill("#find-from", "2026-03-01 12:08:18")
+    browser.press("Enter", loads=True)
+    assert ['"id":498' in row for row in rows(browser)] == [True, False]
+    assert not browser.errors
+
+
+def test_send_a_test_event_from_the_page(portal, browse):
+    team = Team(portal, classification="personal", maskedFields=["customer.email"])
+    team.register(ORDER)
+    browser = browse(team, "/records")
+    assert "no records yet" in browser.text("#scan")
+    browser.click("=Send a test record")
+    example = browser.run("document.querySelector('#value').value")
+    browser.check()
+    browser.screenshots("records-send")
+    browser.fill("#key", "4711")
+    browser.fill("#headers", "trace: 7f3a")
+    browser.fill("#value", example.replace('"id"', '"number"'))
+    browser.click("=Send the record")
+    assert "'id'" in browser.text("#value-help") and browser.run("document.querySelector('#key').value") == "4711"
+    browser.fill("#value", example)
+    browser.click("=Send the record")
+    assert "stored at offset 0" in browser.text() and '"amount": 1.50' in browser.text() and "trace: 7f3a" in browser.text()
+
+    browser.click("=Records")
+    browser.click("=Follow live")
+    for number in (2, 3):
+        send(team, order(number, city=f"Town {number}"), key=str(number))
+        browser.wait_for("#records", f"Town {number}")
+    assert [f"Town {number}" in row for number, row in zip((3, 2, 1), rows(browser), strict=True)] == [True, True, False]
+    browser.check()
+    browser.screenshots("records-live")
+    assert not browser.errors
+
+
+def test_see_whom_a_schema_change_or_deletion_breaks(portal, browse):
+    owner, reader = Team(portal, maskedFields=["email"]), Team(portal)
+    owner.let_in(reader, "read")
+    reader.commit(owner.topic, f"{reader.name}.nightly")
+    owner.register(record(ID, EMAIL))
+    assert owner.produce(b"only ever written") is None
+    assert eventually(lambda: len(owner.check(record(ID))["breaksReaders"]["applications"]) == 1, seconds=60)
+    browser = browse(owner, "/schemas/value")
+    browser.check()
+    browser.screenshots("schema")
+    browser.click("=Propose a change")
+    browser.fill("#schema", record(ID))
+    browser.wait_for("#verdict", "readers have to be updated first")
+    [broken] = browser.run("[...document.querySelectorAll('#effects .rows li')].map(row => row.innerText)")
+    assert reader.key["name"] in broken and f"{reader.name}.nightly" in broken
+    browser.click("=Register it")
+
+    def is_told(team, text):
+        return any(one["about"] == owner.topic and text in one["text"] for one in team.account.get("notices").json()["items"])
+
+    assert eventually(lambda: is_told(reader, "Version 2 of the schema") and is_told(owner, "breaks readers"), seconds=60)
+    # A serializer registers past the portal.
+    subject = f"{portal.node.registry}/subjects/{owner.topic}-value/versions"
+    assert requests.post(subject, json={"schema": record()}, timeout=30).ok
+    assert eventually(lambda: is_told(reader, "Version 3 of the schema"), seconds=60)
+
+    browser.open(f"{portal.address}/topics/{owner.topic}/edit")
+    assert reader.key["name"] in browser.run("document.querySelector('form[action*=delete]').closest('section').textContent")

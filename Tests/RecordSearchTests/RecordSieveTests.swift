@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import RecordBatch
+import RecordSearch
+import SchemaRegistry
+import Testing
+import Text
+
+@Suite("Finding records in batches")
+struct RecordSieveTests {
+    private let always = Timestamp(.min)...Timestamp(.max)
+
+    /// The record at offset n has the key `k<n % 3>`, the time n and the header `n=<n>`.
+    private func batch(_ offsets: Range<Int64>, codec: Codec = .none) -> Batch {
+        var builder = BatchBuilder(codec: codec)
+        for offset in offsets {
+            let header = RecordHeader(key: SharedBytes("n"), value: SharedBytes("\(offset)"))
+            builder.append(
+                Record(timestamp: Timestamp(offset), key: SharedBytes("k\(offset % 3)"), value: nil, headers: [header]))
+        }
+        return builder.build(using: Compressor(), baseOffset: Offset(offsets.lowerBound))
+    }
+
+    private func sift(
+        _ batches: [Batch], _ offsets: Range<Int64>, with sieve: RecordSieve, countMax: Int = .max,
+        confirms: (Record) -> Bool = { _ in true }
+    ) -> RecordSieve.Progress {
+        var progress = RecordSieve.Progress(rest: Offset(offsets.lowerBound)..<Offset(offsets.upperBound))
+        sieve.sift(batches, &progress, confirms: confirms) { $0.hits.count >= countMax }
+        return progress
+    }
+
+    @Test("a key is found in either direction, whatever the codec, and across a gap", arguments: Codec.allCases)
+    func directions(codec: Codec) {
+        let batches = [batch(0..<7, codec: codec), batch(20..<25, codec: codec)]
+        for isBackward in [false, true] {
+            let sieve = RecordSieve(filter: RecordFilter(key: "k0"), period: always, isBackward: isBackward)
+            let progress = sift(batches, 1..<24, with: sieve)
+            #expect(progress.hits.map(\.offset.rawValue) == (isBackward ? [21, 6, 3] : [3, 6, 21]))
+            #expect(progress.rest.isEmpty)
+        }
+    }
+
+    @Test("a sieve that has enough leaves the offsets behind its last hit")
+    func stopping() {
+        for isBackward in [false, true] {
+            let sieve = RecordSieve(filter: RecordFilter(key: "k0"), period: always, isBackward: isBackward)
+            let rest = sift([batch(0..<10)], 0..<10, with: sieve, countMax: 2).rest
+            #expect(rest == (isBackward ? Offset(0)..<Offset(6) : Offset(4)..<Offset(10)))
+        }
+    }
+
+    @Test("a candidate is a hit only inside the period, and once the caller has confirmed it")
+    func confirming() {
+        let sieve = RecordSieve(filter: RecordFilter(), period: Timestamp(2)...Timestamp(5), isBackward: false)
+        let hits = sift([batch(0..<10)], 0..<10, with: sieve) { $0.offset != Offset(3) }.hits
+        #expect(hits.map(\.offset.rawValue) == [2, 4, 5])
+        #expect(hits.first?.headers == [RecordHeader(key: SharedBytes("n"), value: SharedBytes("2"))])
+    }
+
+    @Test("a damaged batch is reported and skipped")
+    func damage() throws {
+        var bytes = batch(0..<3).bytes.array
+        bytes[bytes.count - 1] ^= 1
+        let sieve = RecordSieve(filter: RecordFilter(), period: always, isBackward: false)
+        let progress = sift([try Batch(parsing: SharedBytes(bytes)), batch(3..<4)], 0..<4, with: sieve)
+        #expect(progress.unreadable == [Offset(0)] && progress.hits.map(\.offset) == [Offset(3)])
+    }
+
+    @Test("the sieve stops before a record whose schema it lacks, and then finds the decoded key")
+    func schemas() throws {
+        var builder = BatchBuilder()
+        builder.append(Record(timestamp: Timestamp(1), key: [0, 0, 0, 0, 9, 14], value: nil))
+        let batches = [builder.build(using: Compressor(), baseOffset: .zero)]
+        var sieve = RecordSieve(filter: RecordFilter(key: "7"), period: always, isBackward: false)
+        let stopped = sift(batches, 0..<1, with: sieve)
+        #expect(stopped.hits.isEmpty && stopped.rest == Offset(0)..<Offset(1))
+        sieve.schemas.note(try ParsedSchema(.avro, SchemaSource(#""long""#)), for: try #require(stopped.missing))
+        #expect(sift(batches, 0..<1, with: sieve).hits.count == 1)
+    }
+}
+
+@Suite("The conditions of a search")
+struct RecordFilterTests {
+    private let value = #"{"id": 7, "sum": 12.5, "to": {"city": {"string": "K\u00f6ln"}}, "items": [{"sku": "A-1"}]}"#
+
+    private func matches(_ filter: RecordFilter, key: String = "order-7") -> Bool {
+        let header = RecordHeader(key: SharedBytes("Trace"), value: SharedBytes("7f3a"))
+        return filter.matches(key: key, value: value, headers: [header])
+    }
+
+    @Test("a key has to be whole, however it is spelled")
+    func keys() {
+        #expect(matches(RecordFilter(key: "order-7")) && !matches(RecordFilter(key: "order")))
+        #expect(matches(RecordFilter(key: "order-7"), key: #""order-7""#))
+        #expect(matches(RecordFilter(key: #"{"b": 2, "a": 1}"#), key: #"{"a":1,"b":2}"#))
+        #expect(matches(RecordFilter(key: #"\x00\x01"#), key: "\0\u{1}"))
+    }
+
+    @Test(
+        "a text is found in any letter case, also where JSON has escaped it",
+        arguments: ["a-1", "KÖLN", #""id":7"#, "ORDER-", "7F3"])
+    func texts(text: String) {
+        #expect(matches(RecordFilter(text: text)) && !matches(RecordFilter(text: text + "?")))
+    }
+
+    @Test(
+        "a field is found by its path",
+        arguments: [
+            ("id=7", true), ("id=70", false), ("sum=12.50", true), ("to.city = köln", true), ("city=Köln", true),
+            ("items.sku=A-1", true), ("items.sku=A", false), ("to.sku=A-1", false), ("to.city", true), ("from", false),
+        ])
+    func fields(field: String, isFound: Bool) { #expect(matches(RecordFilter(field: field)) == isFound) }
+
+    @Test("a header is found by its name, with or without its value")
+    func headers() {
+        let found = ["trace", "Trace=7f3a", "trace=7f", "trac"].map { matches(RecordFilter(header: $0)) }
+        #expect(found == [true, true, false, false])
+    }
+
+    @Test("binary bytes and positions survive their texts")
+    func roundTrips() {
+        let bytes: [UInt8] = [0, 0x61, 0x5c, 0xff]
+        #expect(!ByteText.isText(bytes) && ByteText.escaped(bytes) == #"\x00a\x5c\xff"#)
+        #expect(ByteText.unescaped(ByteText.escaped(bytes)) == bytes)
+        let position = ScanPosition([.zero, Offset(1 << 40)])
+        #expect(ScanPosition("\(position)") == position && ScanPosition("50") == nil)
+    }
+}
