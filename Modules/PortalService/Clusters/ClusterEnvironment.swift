@@ -50,6 +50,7 @@ package struct ClusterEnvironment: Sendable {
     package var health: ClusterHealth { monitor.health }
 
     package func close() async {
+        await surveys.stop()
         await client.close()
         await admin.close()
     }

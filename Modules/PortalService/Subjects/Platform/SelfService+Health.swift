@@ -62,6 +62,7 @@ extension ClusterEnvironment {
         do throws(RPCError) {
             return try await admin.doctor().findings.map(FindingView.init)
         } catch {
+            guard !Task.isCancelled else { return [] }
             let addresses = admin.namedAddresses
             return await withCheckedContinuation { continuation in
                 DispatchQueue.global().async {

@@ -15,6 +15,13 @@ struct Surveys: Sendable {
     let risks = Survey<RiskReport>()
     let use = Survey<[ImportantTopic]>()
     let drift = Survey<[ApplicationRulesView]>()
+
+    func stop() async {
+        await findings.stop()
+        await risks.stop()
+        await use.stop()
+        await drift.stop()
+    }
 }
 
 /// Work that grows with a cluster, and that only runs while somebody asks for its result.
@@ -41,6 +48,11 @@ actor Survey<Value: Sendable> {
             try await firstToEnd({ await running.value }, { try await Task.sleep(for: wait) })
         }
         return try last?.get()
+    }
+
+    func stop() async {
+        running?.cancel()
+        await running?.value
     }
 
     private func run(_ work: @Sendable () async throws -> Value) async {

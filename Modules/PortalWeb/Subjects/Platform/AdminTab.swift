@@ -52,11 +52,21 @@ extension PortalPages {
             })
     }
 
-    /// Stands in for a survey that is still running, and fetches its result.
-    func surveying(_ id: String, at path: PagePath, _ part: (any PageContent)?) -> Refreshing {
-        Refreshing(
-            id: id, from: part == nil ? path : nil, everySeconds: 2,
-            part ?? Callout("The portal is still looking. This takes a moment in a large cluster."))
+    /// The part of a page that shows a survey. While that is running or the cluster is away, the part says so and
+    /// refreshes itself.
+    ///
+    /// - Parameter show: Returns nil while the survey is running.
+    func survey(_ id: String, _ visit: Visit, _ show: () async throws -> (any PageContent)?) async throws -> Refreshing
+    {
+        var waiting = Callout("The portal is still looking. This takes a moment in a large cluster.")
+        do {
+            if let part = try await show() { return Refreshing(id: id, from: nil, part) }
+        } catch {
+            guard let problem = Problem(error)?.details, problem.status == 503 else { throw error }
+            waiting = Callout(Words.sentence(problem.detail), .warning)
+        }
+        let source = visit.query.filledFields.reduce(visit.path) { $0.with($1.name, $1.value) }
+        return Refreshing(id: id, from: source, everySeconds: 3, waiting)
     }
 }
 

@@ -7,8 +7,10 @@ extension PortalPages {
     var driftPages: [PageRoute] { [.get(.accessRules, showDrift), .post(.repairRules(of: ":team"), repairRules)] }
 
     @Sendable private func showDrift(_ visit: Visit) async throws -> PageAnswer {
-        let drift = try await service.accessDrift(in: visit.environment, for: visit.account)
-        let list = drift.map { drift in
+        let list = try await survey("drift", visit) {
+            guard let drift = try await service.accessDrift(in: visit.environment, for: visit.account) else {
+                return nil
+            }
             let (query, rows) = (ListQuery(visit), drift.value.flatMap { $0.rows(visit) })
             return ListView(
                 query, columns: [.text("Application"), .text("Difference"), .text("Rule")], rows: query.page(of: rows),
@@ -17,9 +19,7 @@ extension PortalPages {
         let intro = Callout(
             "The portal derives each application’s access rules from its team and its grants, and repairs those that drift within seconds. Rules that operators have added stay."
         )
-        let source = PagePath.accessRules.inEnvironment(of: visit)
-        return .page(
-            AdminTab.accessRules.page([try environmentChoice(visit), intro, surveying("drift", at: source, list)]))
+        return .page(AdminTab.accessRules.page([try environmentChoice(visit), intro, list]))
     }
 
     @Sendable private func repairRules(_ visit: Visit) async throws -> PageAnswer {

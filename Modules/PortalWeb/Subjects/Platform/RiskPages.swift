@@ -11,16 +11,14 @@ extension PortalPages {
 
     @Sendable private func showRisks(_ visit: Visit) async throws -> PageAnswer {
         let order = ImportantTopic.Order(rawValue: visit.values["by"]) ?? .readers
-        async let surveyed = service.importantTopics(in: visit.environment, by: order, for: visit.account)
-        let risks = try await service.risks(in: visit.environment, for: visit.account).map { overview($0.value, visit) }
-        let important = try await surveyed.map { ranking($0.value, by: order, visit) }
-        let source = PagePath.risks.inEnvironment(of: visit).with("by", order.rawValue).with(
-            "kind", visit.values.filled("kind"))
-        return .page(
-            AdminTab.risks.page([
-                try environmentChoice(visit), surveying("risks", at: source, risks),
-                surveying("important", at: source, important),
-            ]))
+        async let important = survey("important", visit) {
+            try await service.importantTopics(in: visit.environment, by: order, for: visit.account)
+                .map { ranking($0.value, by: order, visit) }
+        }
+        let risks = try await survey("risks", visit) {
+            try await service.risks(in: visit.environment, for: visit.account).map { overview($0.value, visit) }
+        }
+        return .page(AdminTab.risks.page([try environmentChoice(visit), risks, try await important]))
     }
 
     private func overview(_ report: RiskReport, _ visit: Visit) -> Stack {
