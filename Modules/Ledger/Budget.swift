@@ -45,13 +45,16 @@ public struct Budget: Row {
     var level = Level.within
     /// The highest level that the tenant has been told of. A cost that swings around a threshold is delivered once.
     var noticed = Level.within
+    /// Whether the tenant's notice follows `level`. Nil in rows of an earlier release, which stored no notices.
+    var hasNotice: Bool?
     public var id: String { tenant }
 
     fileprivate static func noticeKey(of tenant: String) -> String { "budget/\(tenant)" }
 
     /// Whether `Draft.reviewBudget` would change something.
     public func needsReview(after bill: Bill) -> Bool {
-        bill.month >= month && (bill.month, terms.level(at: bill.sum)) != (month, level)
+        let lacksNotice = level != .within && hasNotice == nil
+        return bill.month >= month && (lacksNotice || (bill.month, terms.level(at: bill.sum)) != (month, level))
     }
 }
 
@@ -120,6 +123,7 @@ extension Draft {
         guard budget.needsReview(after: bill) else { return }
         let noticed = budget.month == bill.month ? budget.noticed : .within
         (budget.month, budget.level, budget.noticed) = (bill.month, level, max(level, noticed))
+        budget.hasNotice = true
         put(budget)
         guard level != .within else { return try endNotices(Budget.noticeKey(of: bill.tenant)) }
         let (money, forecast) = (bill.currency.text, try forecast(of: bill, at: now))

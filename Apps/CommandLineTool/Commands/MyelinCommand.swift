@@ -30,7 +30,7 @@ struct MyelinCommand: ParsableCommand {
             PolicyCommand.self, AuditCommand.self, PortalGroup.self, TenantCommand.self, ApplicationCommand.self,
             RequestCommand.self, RecordCommand.self, UsageCommand.self, StatementCommand.self, PriceCommand.self,
             BudgetCommand.self,
-            CostCentreCommand.self,
+            CostCentreCommand.self, NoticeCommand.self, WebhookCommand.self,
             LineageCommand.self, CompletenessCommand.self, ObjectiveCommand.self, IdleCommand.self, RisksCommand.self,
             RankingCommand.self, RetireCommand.self,
             PlanCommand.self, ApplyCommand.self, ExportCommand.self, CertsCommand.self,

@@ -13,15 +13,6 @@ package struct PortalWorker: Sendable {
     var store: TenancyStore { service.store }
     var provisioner: Provisioner { service.provisioner }
 
-    /// - Parameters:
-    ///   - webhookHosts: Hosts of webhooks that may have an address of a private network.
-    ///   - address: Where people reach the portal, for links in messages.
-    package init(service: SelfService, webhookHosts: [String], address: String) {
-        self.service = service
-        messenger = Messenger(webhookHosts: webhookHosts)
-        messenger.portal = address
-    }
-
     package init(service: SelfService, messenger: Messenger) { (self.service, self.messenger) = (service, messenger) }
 
     /// Works until the task is cancelled.

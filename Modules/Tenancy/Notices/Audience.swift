@@ -23,7 +23,9 @@ public enum Audience: Hashable, Sendable {
     }
 }
 
-extension Audience: RawRepresentable, Codable {
+extension Audience: RawRepresentable, Codable, CustomStringConvertible {
+    public var description: String { rawValue }
+
     public var rawValue: String {
         switch self {
         case .team(let name): "team:\(name)"

@@ -52,7 +52,8 @@ extension Draft {
     private func notices(of key: String) throws -> [Notice] {
         let stored = try all(Notice.self, where: "key", is: key)
             .filter { changes[RowKey(kind: Notice.kind, id: $0.id)] == nil }
-        return stored + changes.values.compactMap { $0 as? Notice }.filter { $0.key == key }
+        let pending = changes.elements.filter { $0.key.kind == Notice.kind && $0.key.id.hasSuffix(key) }
+        return stored + pending.compactMap { $0.value as? Notice }.filter { $0.key == key }
     }
 }
 

@@ -38,6 +38,12 @@ extension Rows {
         return Mailbox(id: account.email, accountCreatedAt: account.createdAt)
     }
 
+    /// Whether the account's address is proved, at least to one of its tenants.
+    public func isReachable(_ account: Account) throws -> Bool {
+        try account.provedAt != nil
+            || all(Member.self, where: "account", is: account.email).contains { $0.isVouchedFor == true }
+    }
+
     /// Whether a notice is mailed to an address. Anybody can register any address, so it has to be proved. A
     /// tenant's viewers get no mail, since they cannot act on it.
     public func mails(_ notice: Notice, to email: String) throws -> Bool {
@@ -57,11 +63,10 @@ extension Rows {
 }
 
 extension Draft {
-    public mutating func setMail(isOn: Bool, for account: Account) throws -> Mailbox {
+    public mutating func setMail(isOn: Bool, for account: Account) throws {
         var mailbox = try mailbox(of: account)
         mailbox.isOn = isOn
         put(mailbox)
-        return mailbox
     }
 
     /// Records how a mail to an account has ended.

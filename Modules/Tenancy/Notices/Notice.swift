@@ -59,6 +59,13 @@ public struct Notice: Row {
         (self.text, self.path, self.topic, self.occurrence) = (text, path, topic, occurrence)
     }
 
+    /// The notice as a condition that is shown without being stored.
+    public func asCondition(since start: Timestamp) -> Notice {
+        var notice = self
+        (notice.isCondition, notice.raisedAt) = (true, start)
+        return notice
+    }
+
     /// Sorts an audience's conditions before its news, and the newest first.
     public var id: String { "\(audience.rawValue)/\(isCondition ? 0 : 1)/\(Int64.max - raisedAt.rawValue)/\(key)" }
 

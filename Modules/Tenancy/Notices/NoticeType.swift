@@ -3,8 +3,9 @@
 /// What a notice is about. Webhooks and `GET notices` give the raw value as `type`.
 ///
 /// It is not an enum, so that a portal can read the notices of a newer one during an upgrade.
-public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable {
+public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomStringConvertible {
     public let rawValue: String
+    public var description: String { rawValue }
 
     public init(rawValue: String) { self.rawValue = rawValue }
 

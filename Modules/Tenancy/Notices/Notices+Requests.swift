@@ -2,11 +2,17 @@
 
 extension Draft {
     /// Tells those who decide an open request. Former deciders lose their notice.
-    mutating func tellDeciders(of request: ApprovalRequest) throws {
+    mutating func tellDeciders(of request: ApprovalRequest, delivering: Bool = true) throws {
         try endNotices(request.noticeKey)
         let text = "\(request.createdBy) of team '\(request.tenant)' asks for \(request.wish): \(request.purpose)"
         let deciders: Audience = request.decider.isEmpty ? .platform : .admins(of: request.decider)
-        try raise(request.notice(.requestOpened, to: deciders, text))
+        try raise(request.notice(.requestOpened, to: deciders, text), delivering: delivering)
+    }
+
+    /// Gives an open request the notice that it lacks, without delivering it again.
+    public mutating func restoreNotice(ofRequest id: String) throws {
+        guard let request = try find(ApprovalRequest.self, id), request.state == .open else { return }
+        try tellDeciders(of: request, delivering: false)
     }
 
     /// Ends the notice of a request's deciders, and tells the tenant that has asked, unless the author has settled it.
@@ -30,7 +36,7 @@ extension ApprovalRequest {
         }
     }
 
-    fileprivate var noticeKey: String { "request/\(id)" }
+    public var noticeKey: String { "request/\(id)" }
 
     fileprivate var wish: String {
         guard let access else { return "topic '\(topicName)' as an exception to the policies" }

@@ -11,6 +11,13 @@ public struct Webhook: Row {
         /// Myelin's own JSON, for programs.
         case standard
         case slack, teams
+
+        /// The format that a host is known to take.
+        public init(host: String) {
+            let host = host.lowercased()
+            let isOfTeams = [".webhook.office.com", ".api.powerplatform.com"].contains(where: host.hasSuffix)
+            self = host == "hooks.slack.com" ? .slack : isOfTeams ? .teams : .standard
+        }
     }
 
     public var id: String

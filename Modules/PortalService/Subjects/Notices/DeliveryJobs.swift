@@ -47,9 +47,11 @@ extension PortalWorker {
         }
     }
 
+    /// Leaves the rest to a later round after a while, so that slow receivers cannot keep all tasks to themselves.
     private func send<D: Delivery>(_ ids: [String], _ work: String, by attempt: (D) async throws -> Void) async {
+        let end = ContinuousClock.now + .seconds(5)
         do {
-            for id in ids {
+            for id in ids where .now < end {
                 if let delivery = try await store.change({ try $0.claim(D.self, id) }) { try await attempt(delivery) }
             }
         } catch {

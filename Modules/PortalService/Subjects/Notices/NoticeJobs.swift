@@ -15,6 +15,17 @@ extension Job {
         for notice in new { try await worker.distribute(notice) }
     }
 
+    /// An open request lacks its notice if an earlier release has stored it, or if the notice has expired.
+    package static let requestNotices = Job.repeating("request notices", seconds: 600) { worker in
+        let unnoticed = try await worker.store.read { rows in
+            let keys = try rows.conditionKeys(of: .requestOpened, at: .now)
+            return try rows.all(ApprovalRequest.self, where: "state", is: "open").filter {
+                !keys.contains($0.noticeKey)
+            }
+        }
+        for request in unnoticed { try await worker.store.change { try $0.restoreNotice(ofRequest: request.id) } }
+    }
+
     package static let noticeExpiry = Job.repeating("notice expiry", seconds: 10) {
         try await $0.store.expire(Notice.self, where: "expiresAt", upTo: .now)
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import HTTPCalls
+internal import Primitives
 package import Tenancy
 internal import Transport
 
@@ -12,16 +13,38 @@ extension SelfService {
         }
     }
 
+    /// - Parameter format: Nil lets the address decide.
     /// - Returns: the webhook; its `secret` is shown this once.
-    package func addWebhook(_ url: String, of tenant: String, by account: Account) async throws -> Webhook {
-        guard HTTPLocation(url) != nil else {
+    package func addWebhook(
+        _ url: String, format: Webhook.Format? = nil, of tenant: String, by account: Account
+    ) async throws -> Webhook {
+        guard let location = HTTPLocation(url) else {
             throw TenancyRefusal.invalid(
                 field: "url", "is not an address of a web server", validValue: "https://example.com/hooks")
         }
         let (id, secret) = (Secret.random(count: 12), Messenger.makeWebhookSecret())
-        return try await store.change {
-            try $0.addWebhook(id: id, url: url, secret: secret, of: tenant, by: account)
+        let format = format ?? Webhook.Format(host: location.server.host)
+        let trouble = messenger.refuses(location) ? Undeliverable.privateAddress.description : nil
+        return try await store.change { draft in
+            var webhook = try draft.addWebhook(
+                id: id, url: url, secret: secret, format: format, of: tenant, by: account)
+            webhook.trouble = trouble
+            draft.put(webhook)
+            return webhook
         }
+    }
+
+    /// Makes one attempt at a message of the type `test`.
+    ///
+    /// - Returns: Why it failed; nil if the receiver took it.
+    package func testWebhook(_ id: String, by account: Account) async throws -> String? {
+        let webhook = try await store.read { try $0.webhook(id, for: account) }
+        try messenger.tests.use(account.email, at: .now)
+        let team = webhook.tenant
+        let notice = Notice.test(to: .team(team), about: team, path: "/teams/\(team)/webhooks", by: account)
+        let trouble = await messenger.post(WebhookMessage(notice, to: webhook, at: .now), about: nil, to: webhook)
+        try await store.change { try $0.noteAttempt(atWebhook: id, trouble: trouble) }
+        return trouble
     }
 
     package func removeWebhook(_ id: String, by account: Account) async throws {

@@ -1,102 +1,112 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Ledger
+internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
-/// The home page: what waits for the account's decision and, for new users, the steps to a first event.
-struct HomeView: PageContent {
-    static let template = Template("home", PackageResources.home_mustache)
-
-    struct Steps: Sendable {
-        let isFirstVisit: Bool
-        let all: [Step]
-    }
-
-    struct Step: Sendable {
-        let step, meaning: String
-        var isDone = false
-        var isNext = false
-        /// The button's label; nil unless this is the next step.
-        var action: String?
-        var href: PagePath
-    }
-
-    struct Team: Sendable {
-        let team, summary: String
-        let teamHref, costsHref: PagePath
-
-        init(team: String, summary: String) {
-            (self.team, self.summary) = (team, summary)
-            (teamHref, costsHref) = (.team(team), .costs(of: team))
-        }
-    }
-
-    /// nil once the first event has arrived.
-    var steps: Steps?
-    var toDecide: [RequestRow]
-    var asked: [RequestRow]
-    var teams: [Team]
-    let newTopicHref = PagePath.newTopic
-}
-
-extension HomeView.Steps {
-    /// - Parameter topic: The topic for the first event; nil if the team has no topic yet.
-    init(hasTeam: Bool, hasKey: Bool, topic: String?) {
-        var all = [
-            HomeView.Step(
-                step: "Name your team", meaning: "Topics and programs belong to a team, not to a person.",
-                isDone: hasTeam, action: "Begin", href: .start),
-            HomeView.Step(
-                step: "Get a topic, and a key for your program",
-                meaning: "A topic is where events of one kind go, such as orders.", isDone: hasKey && topic != nil,
-                action: "Go on", href: .start),
-            HomeView.Step(
-                step: "Send the first event", meaning: "Paste a few lines in the language you like.",
-                action: "Show me how", href: topic.map { .topic($0).at("write") } ?? .start),
-        ]
-        let next = all.firstIndex { !$0.isDone } ?? 0
-        for index in all.indices {
-            all[index].isNext = index == next
-            if index != next { all[index].action = nil }
-        }
-        self.init(isFirstVisit: !hasTeam, all: all)
-    }
-}
-
+// The home page. It opens with what the account's role is there for: the clusters, the costs, or its teams' work.
 extension PortalPages {
+    private static let noticeCountMax = 5
     private static let topicsLookedAtMax = 5
 
     @Sendable func showHome(_ visit: Visit) async throws -> PageAnswer {
-        let overview = try await service.overview(for: visit.account)
-        let view = HomeView(
-            steps: try await steps(overview), toDecide: overview.toDecide.map { RequestRow($0) },
-            asked: overview.asked.map { RequestRow($0) },
-            teams: overview.memberships.map { HomeView.Team(team: $0.tenant, summary: $0.role.summary) })
-        return .page(PageView("Home", at: .home, view))
+        let account = visit.account
+        let overview = try await service.overview(for: account)
+        let figures = try await service.teamFigures(of: account)
+        // The panel of clusters says the same as their notices.
+        let notices = try await service.notices(for: account).filter { $0.type != .clusterUnhealthy }
+        let (urgent, news) = (notices.filter(\.wantsAttention), notices.filter { !$0.wantsAttention })
+
+        var head = PageHead(heading: "Home")
+        var parts: [(any PageContent)?] = []
+        if account.isPlatformAdmin {
+            parts.append(clustersPanel)
+        } else if account.seesAllCosts {
+            parts.append(await platformCostsPanel(for: account))
+        }
+        if var steps = try await firstSteps(of: account, overview, figures) {
+            if parts.isEmpty { (head.heading, steps.heading) = (steps.heading ?? head.heading, nil) }
+            parts += [urgent.isEmpty ? nil : panel("Needs you", urgent), steps, askedPanel(overview.asked)]
+            parts += [news.isEmpty ? nil : panel("Lately", news), spendingPanel(overview.memberships, figures)]
+            return .page(PageView(head, at: .home, parts))
+        }
+        if overview.memberships.contains(where: { $0.role >= .developer }) {
+            head.mainAction = PageLink("New topic", .newTopic)
+        }
+        guard overview.hasTenant else {
+            return .page(PageView(head, at: .home, parts + [panel("Needs you", urgent)]))
+        }
+        let work = Stack([panel("Needs you", urgent), topicsPanel(figures), groupsPanel(figures)])
+        let side = Stack([
+            askedPanel(overview.asked), news.isEmpty ? nil : panel("Lately", news),
+            spendingPanel(overview.memberships, figures),
+        ])
+        return .page(PageView(head, at: .home, parts + [tiles(figures), Stack([work, side], as: .two)]))
     }
 
-    /// nil when a topic of the account's first team with topics has events.
-    private func steps(_ overview: Overview) async throws -> HomeView.Steps? {
-        var topics: [OwnedTopic] = []
-        for member in overview.memberships where topics.isEmpty {
-            topics = try await service.topics(tenant: member.tenant, atMost: Self.topicsLookedAtMax).items
+    /// Nil unless the account is a beginner: none of its teams has written a record or has access to others' topics.
+    private func firstSteps(of account: Account, _ overview: Overview, _ figures: TeamFigures) async throws
+        -> FirstSteps?
+    {
+        guard !figures.usesOthers, figures.groups.isEmpty,
+            figures.topics.allSatisfy({ $0.activity.writtenAt == nil })
+        else { return nil }
+        // The first account of a new platform is both its administrator and its first developer.
+        if account.seesAllCosts, !overview.hasTenant {
+            guard account.isPlatformAdmin, try await !service.hasTenants() else { return nil }
         }
-        for topic in topics {
-            // If the cluster does not answer, hide the steps rather than ask for an event that may exist.
-            guard let environment = try? service.environment(topic.environment),
-                let live = try? await environment.topic(topic.name, readers: false), live.byteCount == 0
+        // The usage is late by up to a minute, and the steps have to go as soon as the first record is there.
+        for (topic, _) in figures.topics.prefix(Self.topicsLookedAtMax) {
+            guard let environment = try? service.environment(topic.environment), environment.health.answers,
+                await unlessSlow({ try await environment.topic(topic.name, readers: false).byteCount }) == 0
             else { return nil }
         }
-        return HomeView.Steps(hasTeam: overview.hasTenant, hasKey: overview.hasApplication, topic: topics.first?.name)
+        return FirstSteps(
+            hasTeam: overview.hasTenant, hasKey: overview.hasApplication, topic: figures.topics.first?.topic.name)
     }
-}
 
-extension TenantRole {
-    var summary: String {
-        switch self {
-        case .viewer: "You may look"
-        case .developer: "You make topics and keys"
-        case .admin: "You are its administrator"
+    private func panel(_ title: String, _ notices: [Notice]) -> Panel {
+        let more = notices.count - Self.noticeCountMax
+        return Panel(
+            title, text: notices.isEmpty ? "Nothing waits for you." : nil,
+            link: PageLink(more > 0 ? "\(more) more" : "All notices", .notices),
+            [NoticeList(notices.prefix(Self.noticeCountMax))])
+    }
+
+    private func askedPanel(_ requests: [ApprovalRequest]) -> Panel? {
+        let items = requests.prefix(Self.noticeCountMax).map {
+            NoticeList.Item(
+                title: $0.topicName, text: "Waits for \($0.decider.isEmpty ? "the platform" : $0.decider).",
+                tone: Tone.neutral.rawValue, href: PagePath.request($0.id).description, at: TimeText($0.createdAt))
         }
+        let link = requests.count > items.count ? PageLink("All requests", .requests) : nil
+        return items.isEmpty ? nil : Panel("You asked for", link: link, [NoticeList(items: items)])
+    }
+
+    private var clustersPanel: Panel {
+        let rows = service.health.map { health -> (String, TableView.Cell) in
+            let tone: Tone = health.state == .healthy ? .good : health.state == .down ? .bad : .warning
+            let state = health.checkedAt == nil ? Tag("not checked yet") : Tag(health.state.rawValue, tone)
+            return (health.environment, .init("", note: health.summary.isEmpty ? nil : health.summary, tags: [state]))
+        }
+        return Panel("Clusters", link: PageLink("Brokers, controllers and findings", .admin), [Properties(rows)])
+    }
+
+    private func platformCostsPanel(for account: Account) async -> Panel {
+        let (title, link) = ("Costs of all teams", PageLink("By team and cost centre", .costs))
+        guard let outlook = await unlessSlow({ try await service.outlook(for: account) }) else {
+            return Panel(title: title, text: "The costs are not known yet.", link: link)
+        }
+        let money = outlook.currency.words
+        let overCount = Int64(outlook.forecasts.count { $0.amount > $0.budget?.amount ?? .max })
+        var panel = Panel(title, outlook.days, [.init("Cost", outlook.amounts)], words: money)
+        panel.text =
+            "\(money(outlook.forecasts.reduce(0) { $0 + $1.spent })) so far this month, and "
+            + "\(money(outlook.forecast)) by its end if it goes on like this."
+            + (overCount > 0 ? " That takes \(Words.count(overCount, "team")) over budget." : "")
+        panel.link = link
+        return panel
     }
 }

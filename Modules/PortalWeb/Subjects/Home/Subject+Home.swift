@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension Subject {
-    /// The home page, and the steps from nothing to the first event.
+    /// The home page, and the steps from nothing to the first record.
     static let home = Subject(
         pages: \.homePages,
-        contents: [HomeView.self])
+        contents: [FirstSteps.self])
 }
 
 extension PagePath {

@@ -3,17 +3,42 @@
 internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 extension APIServer {
     var noticeRoutes: [Route] {
         [
             Route(.get, "notices", "What the caller should know", .account, query: .paging, use: notices)
-                .offered(on: .notices, by: "notice list")
+                .offered(on: .notices, by: "notice list"),
+            Route(.get, "me/mail", "Whether the caller gets notices by mail", .account, use: mail)
+                .offered(on: .notices, by: "notice mail"),
+            Route(.put, "me/mail", "Switch notices by mail on or off", .account, use: setMail)
+                .offered(on: .mail, by: "notice mail"),
+            Route(.post, "me/mail/test", "Send the caller a test mail", .account, use: testMail)
+                .offered(on: .testMail, by: "notice test"),
         ]
     }
 
     private func notices(_ call: Call) async throws -> OK<List<NoticeView>> {
         OK(List(try call.page(of: try await service.notices(for: call.account))) { NoticeView($0) })
+    }
+
+    private func mail(_ call: Call) async throws -> OK<MailView> {
+        let status = try await service.mailStatus(of: call.account)
+        let mailbox = status.mailbox
+        return OK(
+            MailView(
+                address: mailbox.id, on: mailbox.isOn, hasServer: status.hasServer, proved: status.isProved,
+                last: DeliveryResult(trouble: mailbox.trouble, at: mailbox.attemptedAt)))
+    }
+
+    private func setMail(_ call: Call, _ choice: MailChoice) async throws -> OK<MailView> {
+        try await call.service.setMail(isOn: choice.on, for: call.account)
+        return try await mail(call)
+    }
+
+    private func testMail(_ call: Call) async throws -> OK<DeliveryResult> {
+        OK(DeliveryResult(trouble: try await service.testMail(for: call.account), now: .now))
     }
 }

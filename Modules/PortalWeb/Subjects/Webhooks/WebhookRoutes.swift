@@ -3,25 +3,37 @@
 internal import HTTPTypes
 internal import PortalAPI
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 extension APIServer {
     var webhookRoutes: [Route] {
         [
-            Route(.get, "tenants/{tenant}/webhooks", "Who is told what happens", .admin, query: .paging, use: webhooks),
-            Route(.post, "tenants/{tenant}/webhooks", "Have an address told what happens", .admin, use: addWebhook),
-            Route(.delete, "webhooks/{webhook}", "Remove a webhook", .admin, use: removeWebhook),
+            Route(.get, "tenants/{tenant}/webhooks", "Who is told what happens", .admin, query: .paging, use: webhooks)
+                .offered(on: .webhooks(of: ":team"), by: "webhook list"),
+            Route(.post, "tenants/{tenant}/webhooks", "Have an address told what happens", .admin, use: addWebhook)
+                .offered(on: .webhooks(of: ":team"), by: "webhook add"),
+            Route(.post, "webhooks/{webhook}/test", "Send a test to a webhook", .admin, use: testWebhook)
+                .offered(on: .testWebhook(of: ":team", ":webhook"), by: "webhook test"),
+            Route(.delete, "webhooks/{webhook}", "Remove a webhook", .admin, use: removeWebhook)
+                .offered(on: .removeWebhook(of: ":team", ":webhook"), by: "webhook remove"),
         ]
     }
 
     private func webhooks(_ call: Call) async throws -> OK<List<WebhookView>> {
         let webhooks = try await service.webhooks(of: call.path("tenant"), for: call.account)
-        return OK(List(try call.page(of: webhooks)) { WebhookView(id: $0.id, url: $0.url) })
+        return OK(List(try call.page(of: webhooks)) { WebhookView($0) })
     }
 
     private func addWebhook(_ call: Call, _ new: NewWebhook) async throws -> Created<CreatedWebhook> {
-        let webhook = try await call.service.addWebhook(new.url, of: call.path("tenant"), by: call.account)
-        return Created(CreatedWebhook(id: webhook.id, url: webhook.url, secret: webhook.secret))
+        let webhook = try await call.service.addWebhook(
+            new.url, format: new.format, of: call.path("tenant"), by: call.account)
+        return Created(
+            CreatedWebhook(id: webhook.id, url: webhook.url, secret: webhook.secret, trouble: webhook.trouble))
+    }
+
+    private func testWebhook(_ call: Call) async throws -> OK<DeliveryResult> {
+        OK(DeliveryResult(trouble: try await service.testWebhook(call.path("webhook"), by: call.account), now: .now))
     }
 
     private func removeWebhook(_ call: Call) async throws -> Done {

@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Text
+
+struct NoticeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "notice", abstract: "Shows what you and your tenants should know, and whether it is mailed.",
+        discussion: """
+            EXAMPLES:
+              myelin notice list
+              myelin notice mail --off
+            """,
+        subcommands: [NoticeList.self, NoticeMail.self, NoticeTest.self], defaultSubcommand: NoticeList.self)
+}
+
+struct NoticeList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists your notices: first what is still going on, then the news.",
+        discussion: """
+            EXAMPLES:
+              myelin notice list
+              myelin notice list --output json
+            """)
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let listing = Listing<NoticeView>(
+            name: "notices", rows: try await portal.list("notices"), whenEmpty: "you have no notices")
+        try context.show(listing, as: outputOptions.output)
+    }
+}
+
+struct NoticeMail: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "mail", abstract: "Shows whether you get notices by mail, and switches that on or off.",
+        discussion: """
+            EXAMPLES:
+              myelin notice mail
+              myelin notice mail --off
+            """)
+
+    @Flag(help: "Get notices by mail.")
+    var on = false
+
+    @Flag(help: "Get no notices by mail.")
+    var off = false
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func validate() throws {
+        if on, off { throw ValidationError("Give --on or --off, not both") }
+    }
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let call = on || off ? PortalCall(.put, "me", "mail", body: MailChoice(on: on)) : PortalCall(.get, "me", "mail")
+        try context.show(try await portal.call(call, as: Verbatim<MailView>.self), as: outputOptions.output)
+    }
+}
+
+struct NoticeTest: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "test", abstract: "Sends you a test mail, and fails if the mail server does not take it.",
+        discussion: """
+            EXAMPLES:
+              myelin notice test
+              myelin notice test --output json
+            """)
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await portal.test(PortalCall(.post, "me", "mail", "test"), as: outputOptions.output, in: context)
+    }
+}
+
+extension PortalSession {
+    /// Has the portal attempt a delivery, and fails if that does.
+    func test(_ attempt: PortalCall, as format: OutputFormat, in context: CommandEnvironment) async throws {
+        let result: Verbatim<DeliveryResult> = try await call(attempt)
+        if let trouble = result.trouble { throw Failure("the test was not delivered: \(trouble)") }
+        try context.show(Sentence("delivered the test", result.document), as: format)
+    }
+}
+
+extension NoticeView: TableRow {
+    static var columns: [Column] { [.text("TYPE"), .text("ABOUT"), .text("RAISED"), .text("TEXT")] }
+    var cells: [Cell] { [Cell(type, ongoing ? .warning : .plain), Cell(about), Cell(ago: raisedAt), Cell(text)] }
+}
+
+extension MailView: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        let obstacle = !hasServer ? "the portal has no mail server" : proved ? nil : "the address is not confirmed"
+        var facts = Facts()
+        facts.add("address", Cell(address))
+        facts.add("mail", on ? obstacle.map { Cell("on, but \($0)", .warning) } ?? Cell("on") : Cell("off"))
+        facts.add("last mail", Cell(last))
+        return facts.lines(on: terminal)
+    }
+}
+
+extension Cell {
+    init(_ result: DeliveryResult?) {
+        if let trouble = result?.trouble {
+            self.init("failed: \(trouble)", .bad)
+        } else {
+            self.init(result?.at.map { "delivered \(Cell(ago: $0).text)" } ?? "none yet")
+        }
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import PortalAPI
+import Tenancy
+import Text
+
+struct WebhookCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "webhook", abstract: "Manages the addresses to which a tenant's notices are sent.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook add payments https://example.com/hooks
+              myelin webhook list payments
+            """,
+        subcommands: [WebhookList.self, WebhookAdd.self, WebhookTest.self, WebhookRemove.self],
+        defaultSubcommand: WebhookList.self)
+}
+
+struct WebhookList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "list", abstract: "Lists a tenant's webhooks, each with its last delivery.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook list
+              myelin webhook list payments --output json
+            """)
+
+    @OptionGroup var tenant: TenantArgument
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let name = try await portal.tenant(tenant.name)
+        let listing = Listing<WebhookView>(
+            name: "webhooks", rows: try await portal.list("tenants", name, "webhooks"),
+            whenEmpty: "\(name) has no webhook; add one: myelin webhook add \(name) URL")
+        try context.show(listing, as: outputOptions.output)
+    }
+}
+
+struct WebhookAdd: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "add", abstract: "Adds a webhook, and shows the secret that signs its messages this once.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook add payments https://example.com/hooks
+              myelin webhook add payments https://chat.example.com/hooks/x7Kq --format slack
+            """)
+
+    @Argument(help: "Name of the tenant.", completion: .tenants)
+    var tenant: String
+
+    @Argument(help: "Where the notices are sent.")
+    var url: String
+
+    @Option(
+        help: "Form of the body: standard, slack or teams. Without it, the address decides.",
+        transform: { word in
+            guard let format = Webhook.Format(rawValue: word.lowercased()) else {
+                throw ValidationError("it has to be standard, slack or teams")
+            }
+            return format
+        })
+    var format: Webhook.Format?
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let call = PortalCall(.post, "tenants", tenant, "webhooks", body: NewWebhook(url: url, format: format))
+        try context.show(try await portal.call(call, as: Verbatim<CreatedWebhook>.self), as: outputOptions.output)
+    }
+}
+
+struct WebhookTest: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "test", abstract: "Sends a test to a webhook, and fails if it is not delivered.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook test fJ2bx7KqTzWa
+              myelin webhook test fJ2bx7KqTzWa --output json
+            """)
+
+    @Argument(help: "Id of the webhook, from myelin webhook list.")
+    var id: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await portal.test(PortalCall(.post, "webhooks", id, "test"), as: outputOptions.output, in: context)
+    }
+}
+
+struct WebhookRemove: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove", abstract: "Removes a webhook.",
+        discussion: """
+            EXAMPLES:
+              myelin webhook remove fJ2bx7KqTzWa
+              myelin webhook remove fJ2bx7KqTzWa --yes
+            """)
+
+    @Argument(help: "Id of the webhook, from myelin webhook list.")
+    var id: String
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let change = PortalChange(
+            verb: ("remove", "removed"), object: "webhook \(id)",
+            consequences: ["Webhook \(id) gets no more notices, and its secret is lost."],
+            call: PortalCall(.delete, "webhooks", id), fields: ["id": .string(id)])
+        try await change.perform(confirmation, at: portal, as: outputOptions.output, in: context)
+    }
+}
+
+extension WebhookView: TableRow {
+    static var columns: [Column] { [.text("ID"), .text("FORMAT"), .text("URL"), .text("LAST DELIVERY")] }
+    var cells: [Cell] { [Cell(id), Cell((format ?? .standard).rawValue), Cell(url), Cell(last)] }
+}
+
+extension CreatedWebhook: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        var facts = Facts()
+        facts.add("id", Cell(id))
+        facts.add("url", Cell(url))
+        facts.add("secret", Cell(secret))
+        return facts.lines(on: terminal) + (trouble.map { [$0] } ?? []).asWarnings
+    }
+}

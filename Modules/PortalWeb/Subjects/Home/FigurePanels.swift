@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+// The parts of the home page that show what an account's teams own and spend.
+extension PortalPages {
+    private static let rowCountMax = 8
+
+    func tiles(_ figures: TeamFigures) -> Tiles {
+        let topicCount = Words.count(Int64(figures.topics.count), "topic")
+        let isCut = figures.topics.count == TeamFigures.topicCountMax
+        let traffic = Fact(
+            fact: "Records an hour",
+            figure: Words.grouped(figures.topics.reduce(0) { $0 + $1.activity.recordsPerHour }),
+            meaning: "into \(isCut ? "the first" : "your") \(topicCount)", detailsHref: .topics)
+
+        let groupCount = Words.count(Int64(figures.groups.count), "consumer group")
+        let troubledCount = figures.groups.count(where: \.status.cause.needsAttention)
+        let lag = Fact(
+            fact: "Lag", figure: Words.count(figures.groups.reduce(0) { $0 + $1.status.lag }, "record"),
+            meaning: troubledCount > 0 ? "\(troubledCount) of \(groupCount) to look at" : "in \(groupCount)",
+            isWarning: troubledCount > 0, detailsHref: .groups)
+
+        var cost = Fact(fact: "Cost this month", figure: "–", meaning: "not known yet", detailsHref: .costs)
+        if let money = figures.currency?.words {
+            cost = Fact(
+                fact: cost.fact, figure: money(figures.forecasts.reduce(0) { $0 + $1.spent }),
+                meaning: "forecast \(money(figures.forecasts.reduce(0) { $0 + $1.amount }))",
+                isWarning: figures.forecasts.contains(where: \.isNearBudget), detailsHref: .costs)
+        }
+        return Tiles([traffic, lag, cost])
+    }
+
+    func topicsPanel(_ figures: TeamFigures) -> Panel? {
+        let rows = figures.topics.prefix(Self.rowCountMax).map { topic, activity -> [TableView.Cell] in
+            [
+                .init(
+                    topic.name, note: tags(in: topic.environment).first,
+                    href: href(.topic(topic.name), in: topic.environment)),
+                .init(Words.grouped(activity.recordsPerHour)),
+                .init(activity.writtenAt.map { TimeText($0).ago } ?? "–"),
+            ]
+        }
+        let link = figures.topics.count > rows.count ? PageLink("All topics", .topics) : nil
+        return TableView(["Topic", "Records/h", "Last record"], rows: rows).map {
+            Panel(title: "Your topics", table: $0, link: link)
+        }
+    }
+
+    func groupsPanel(_ figures: TeamFigures) -> Panel? {
+        let link = figures.groups.count > Self.rowCountMax ? PageLink("All consumer groups", .groups) : nil
+        return groupsTable(Array(figures.groups.prefix(Self.rowCountMax))).map {
+            Panel(title: "Your consumer groups", table: $0, link: link)
+        }
+    }
+
+    func spendingPanel(_ memberships: [Member], _ figures: TeamFigures) -> Panel? {
+        let rows = memberships.map { member -> [TableView.Cell] in
+            let forecast = figures.forecasts.first { $0.tenant == member.tenant }
+            let money = figures.currency?.words ?? { _ in "–" }
+            return [
+                .init(member.tenant, note: member.role.summary, href: .team(member.tenant)),
+                .init(
+                    money(forecast?.spent ?? 0), note: forecast?.budget.map { "of \(money($0.amount))" },
+                    href: .costs(of: member.tenant), isWarning: forecast?.isNearBudget == true),
+            ]
+        }
+        return TableView(["Team", "This month"], rows: rows).map { Panel(title: "Your teams", table: $0) }
+    }
+}
+
+extension Outlook.Forecast {
+    fileprivate var isNearBudget: Bool { budget?.level(at: spent) ?? .within > .within }
+}
+
+extension TenantRole {
+    var summary: String {
+        switch self {
+        case .viewer: "You may look"
+        case .developer: "You make topics and keys"
+        case .admin: "You are its administrator"
+        }
+    }
+}

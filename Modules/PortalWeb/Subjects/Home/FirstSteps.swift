@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A beginner's way to the first record.
+struct FirstSteps: PageContent {
+    static let template = Template("first-steps", PackageResources.first_steps_mustache)
+
+    struct Step: Sendable {
+        let step, meaning: String
+        var isDone = false
+        var isNext = false
+        /// The button's label; nil unless this is the next step.
+        var action: String?
+        var href: PagePath
+    }
+
+    /// Nil where the page's heading says it.
+    var heading: String?
+    private(set) var all: [Step]
+    let topicsHref = PagePath.topics
+
+    /// - Parameter topic: The topic for the first record; nil if the team has no topic yet.
+    init(hasTeam: Bool, hasKey: Bool, topic: String?) {
+        heading = hasTeam ? "On the way to your first record" : "Your first record, in three steps"
+        all = [
+            Step(
+                step: "Name your team", meaning: "Topics and applications belong to a team, not to a person.",
+                isDone: hasTeam, action: "Begin", href: .start),
+            Step(
+                step: "Get a topic, and a key for your application",
+                meaning: "A topic is where records of one kind go, such as orders.", isDone: hasKey && topic != nil,
+                action: "Go on", href: .start),
+            Step(
+                step: "Send the first record", meaning: "Paste a few lines in the language you like.",
+                action: "Show me how", href: topic.map { .topic($0).at("write") } ?? .start),
+        ]
+        let next = all.firstIndex { !$0.isDone } ?? 0
+        for index in all.indices {
+            all[index].isNext = index == next
+            if index != next { all[index].action = nil }
+        }
+    }
+
+    static let examples = [
+        FirstSteps(hasTeam: false, hasKey: false, topic: nil),
+        FirstSteps(hasTeam: true, hasKey: true, topic: "payments.orders"),
+    ]
+}

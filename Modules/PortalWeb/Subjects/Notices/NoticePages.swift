@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var noticePages: [PageRoute] {
+        [
+            .get(.notices, showNotices),
+            .post(.mail) { visit in
+                guard let isOn = Bool(visit.values["on"]) else {
+                    throw TenancyRefusal.invalid(field: "on", "has to be true or false", validValue: "true")
+                }
+                try await service.setMail(isOn: isOn, for: visit.account)
+                return .seeOther(.notices, .saved)
+            },
+            .post(.testMail) { visit in
+                _ = try await service.testMail(for: visit.account)
+                return .seeOther(.notices)
+            },
+        ]
+    }
+
+    @Sendable private func showNotices(_ visit: Visit) async throws -> PageAnswer {
+        let notices = try await service.notices(for: visit.account)
+        let (urgent, news) = (NoticeList(notices.filter(\.wantsAttention)), notices.filter { !$0.wantsAttention })
+        let lists = Stack([
+            Panel("Needs you", text: urgent == nil ? "Nothing waits for you." : nil, [urgent]),
+            Panel("Lately", text: news.isEmpty ? "There is no news of the last two weeks." : nil, [NoticeList(news)]),
+        ])
+        let ways = Stack([try await mailPanel(visit), try await webhookLinks(visit)])
+        let head = PageHead(
+            heading: "Notices", intro: "What you and your teams should know. A notice goes when its cause has ended.")
+        return .page(PageView(head, at: .home, [Stack([lists, ways], as: .two)]))
+    }
+
+    private func mailPanel(_ visit: Visit) async throws -> Panel {
+        let status = try await service.mailStatus(of: visit.account)
+        let (mailbox, csrf) = (status.mailbox, visit.session.csrfToken)
+        guard status.hasServer else {
+            return Panel(
+                title: "By mail",
+                text: "This portal sends no mail. A platform administrator can set myelin.portal.mail.server.")
+        }
+        guard status.isProved else {
+            return Panel(
+                "By mail", text: "Notices are mailed to \(mailbox.id) once you have confirmed the address.",
+                [PostButton(csrf: csrf, label: "Confirm my address", href: .proofMail)])
+        }
+        let facts = Properties([
+            ("Address", .init(mailbox.id, tags: [mailbox.isOn ? Tag("on", .good) : Tag("off")])),
+            ("Last mail", .init(trouble: mailbox.trouble, attemptedAt: mailbox.attemptedAt)),
+        ])
+        let toggle = PostButton(
+            csrf: csrf, label: mailbox.isOn ? "Switch mail off" : "Switch mail on",
+            href: PagePath.mail.with("on", !mailbox.isOn))
+        let test = PostButton(csrf: csrf, label: "Send a test", href: .testMail)
+        return Panel("By mail", [facts, ButtonRow(buttons: [test, toggle])])
+    }
+
+    /// Nil unless the account is an administrator of a team.
+    private func webhookLinks(_ visit: Visit) async throws -> Panel? {
+        var rows: [[TableView.Cell]] = []
+        for member in try await service.overview(for: visit.account).memberships where member.role == .admin {
+            let webhooks = try await service.webhooks(of: member.tenant, for: visit.account)
+            let failingCount = webhooks.count { $0.trouble != nil }
+            rows.append([
+                .init(member.tenant, href: .webhooks(of: member.tenant)),
+                .init("\(webhooks.count)", tags: failingCount > 0 ? [Tag("\(failingCount) failing", .warning)] : []),
+            ])
+        }
+        return TableView(["Team", "Webhooks"], rows: rows).map {
+            Panel(title: "By webhook", text: "To a channel of Slack or Teams, or to a server of your own.", table: $0)
+        }
+    }
+}

@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var webhookPages: [PageRoute] {
+        [
+            .get(.webhooks(of: ":team")) { try await showWebhooks($0) },
+            .post(.webhooks(of: ":team"), addWebhook),
+            .post(.testWebhook(of: ":team", ":webhook")) { visit in
+                _ = try await service.testWebhook(try visit.part("webhook"), by: visit.account)
+                return .seeOther(.webhooks(of: try visit.part("team")))
+            },
+            .post(.removeWebhook(of: ":team", ":webhook")) { visit in
+                try await service.removeWebhook(try visit.part("webhook"), by: visit.account)
+                return .seeOther(.webhooks(of: try visit.part("team")), .removed)
+            },
+        ]
+    }
+
+    @Sendable private func addWebhook(_ visit: Visit) async throws -> PageAnswer {
+        let word = visit.values.filled("format")
+        let format = word.flatMap(Webhook.Format.init)
+        guard word == nil || format != nil else {
+            throw TenancyRefusal.invalid(field: "format", "is not one of the formats", validValue: "")
+        }
+        let webhook = try await service.addWebhook(
+            visit.values["url"], format: format, of: try visit.part("team"), by: visit.account)
+        // Slack and Teams check no signature.
+        guard webhook.format == .standard else { return .seeOther(.webhooks(of: webhook.tenant), .saved) }
+        return try await showWebhooks(visit, fresh: webhook)
+    }
+
+    /// - Parameter fresh: The webhook that was just added, whose secret the page shows.
+    private func showWebhooks(_ visit: Visit, fresh: Webhook? = nil) async throws -> PageAnswer {
+        let (name, csrf) = (try visit.part("team"), visit.session.csrfToken)
+        let webhooks = try await service.webhooks(of: name, for: visit.account).sorted { $0.createdAt < $1.createdAt }
+        var parts: [(any PageContent)?] = webhooks.map { panel(of: $0, showsSecret: $0.id == fresh?.id, csrf: csrf) }
+        let formats = [("", "As the address suggests")] + Webhook.Format.allCases.map { ($0.rawValue, $0.label) }
+        let fields = [
+            FormField(
+                name: "url", label: "Address",
+                help: "An incoming webhook of Slack, a workflow of Teams, or a server of your own.", isName: true,
+                autocomplete: "off"),
+            .choice("format", "Format", "", formats),
+        ]
+        parts.append(
+            FormView(
+                heading: "Add a webhook",
+                intro: "It gets each of the team’s notices: requests, budget, objectives, stalled consumer groups, "
+                    + "breaking schemas and retirements.", action: .webhooks(of: name), csrf: csrf,
+                groups: [FormView.Group(fields: fields)], submit: "Add the webhook", isPart: true))
+        return .page(PageView(try await teamHead(name, visit), at: .teams, parts))
+    }
+
+    private func panel(of webhook: Webhook, showsSecret: Bool, csrf: String) -> Panel {
+        let facts = Properties([
+            ("Address", .init(webhook.url, isCode: true)),
+            ("Last delivery", .init(trouble: webhook.trouble, attemptedAt: webhook.attemptedAt)),
+        ])
+        let secret = Stack([
+            Callout("Your server checks the signatures with this secret. It is shown this once.", .warning),
+            CodeBlock(webhook.secret),
+        ])
+        let (team, id) = (webhook.tenant, webhook.id)
+        let buttons = [
+            PostButton(csrf: csrf, label: "Send a test", href: .testWebhook(of: team, id), subject: webhook.url),
+            PostButton(csrf: csrf, label: "Remove", href: .removeWebhook(of: team, id), subject: webhook.url),
+        ]
+        return Panel(
+            (webhook.format ?? .standard).label, [facts, showsSecret ? secret : nil, ButtonRow(buttons: buttons)])
+    }
+}
+
+extension Webhook.Format {
+    fileprivate var label: String {
+        switch self {
+        case .standard: "Signed JSON"
+        case .slack: "Slack"
+        case .teams: "Microsoft Teams"
+        }
+    }
+}
