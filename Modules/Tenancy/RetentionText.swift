@@ -37,7 +37,9 @@ public enum RetentionText {
         guard let count = Int64(digits), count <= yearsMax * units[0].milliseconds / unit.milliseconds else {
             throw refusal("is more than \(yearsMax) years", forEver)
         }
-        guard count > 0 else { throw refusal("would delete records at once: name a time, or write “for ever”", "") }
+        guard count > 0 else {
+            throw refusal("zero would delete records at once: name a time, or write “for ever”", "")
+        }
         return count * unit.milliseconds
     }
 

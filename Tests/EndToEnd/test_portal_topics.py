@@ -235,7 +235,8 @@ def test_a_new_topic_is_told_its_policy_in_days_and_an_exception_has_a_reason(po
     browser.fill("#name", "Tax Refunds")
     browser.wait_for("#name-help", "Take tax-refunds")
     browser.fill("#name", "refunds")
-    browser.wait_for("#summary", f"Creates {team.name}.refunds at once, with 1 partition of 1 replica. It keeps records for 7 days.")
+    browser.wait_for("#summary", f"Creates {team.name}.refunds at once, with 1 partition, each with 1 replica.")
+    assert "It keeps records for 7 days. Its partitions cost" in browser.text("#summary")
     browser.fill("[name='retention.ms']", "-1")
     browser.wait_for("[id='retention.ms-help']", "Retention is for ever; use 30 days or less. Take 30 days")
     browser.inspect("new")
@@ -330,7 +331,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     browser.run("document.querySelector('#confirm').removeAttribute('pattern')")
     browser.fill("#confirm", "faxes")
     browser.click(f"=Delete {topic}")
-    browser.wait_for("main", "to confirm; nothing was changed")
+    browser.wait_for("#confirm-help", "to confirm")
     browser.fill("#confirm", topic)
     browser.click(f"=Delete {topic}")
     assert owner.account.get(f"topics/{topic}").status_code == 404

@@ -114,15 +114,20 @@ extension StoredRows {
         var conditions: [[String]] = []
         if let tenant = query.tenant { conditions.append(try topicIDs(where: "tenant", is: tenant)) }
         if let wanted = query.classification { conditions.append(try topicIDs(classified: wanted)) }
-        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantsJoined(by: account)).sorted()) }
-        var ids = conditions.isEmpty ? try rows.ids(OwnedTopic.kind) : conditions.removeFirst()
-        if let prefix = query.environment.map({ OwnedTopic.id($0, "") }) { ids.removeAll { !$0.hasPrefix(prefix) } }
+        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantsJoined(by: account))) }
+        var hasFieldHits = false
         for word in search.words {
             let byField = try rows.ids(TopicFields.kind, containing: word).filter { !hidden.contains($0) }
             let byTag = try search.classification(namedBy: word).map(topicIDs(classified:)) ?? []
             conditions.append(try rows.ids(OwnedTopic.kind, containing: word) + byField + byTag)
+            hasFieldHits = hasFieldHits || !byField.isEmpty
         }
-        for condition in conditions { ids = ids.filter(Set(condition).contains) }
+        // A subject of the registry need not have a topic.
+        if hasFieldHits { conditions.append(try rows.ids(OwnedTopic.kind)) }
+        var ids =
+            try conditions.first.map { conditions.dropFirst().reduce(Set($0)) { $0.intersection($1) }.sorted() }
+            ?? rows.ids(OwnedTopic.kind)
+        if let prefix = query.environment.map({ OwnedTopic.id($0, "") }) { ids.removeAll { !$0.hasPrefix(prefix) } }
         guard query.order == nil, !search.words.isEmpty else { return ids }
         let byName = Set(try rows.ids(OwnedTopic.kind, containing: query.search, inTitle: true))
         return ids.filter(byName.contains) + ids.filter { !byName.contains($0) }

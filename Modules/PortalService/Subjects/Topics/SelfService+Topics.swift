@@ -31,14 +31,12 @@ package struct TopicView: Sendable {
 }
 
 extension SelfService {
-    /// The catalogue, which every account may see. It is sorted by name, or by relevance for a search.
-    package func topics(
-        search: String = "", tenant: String? = nil, from start: Int = 0, atMost count: Int = 50
-    ) async throws -> Page<OwnedTopic> {
+    /// The first topics of a tenant, sorted by environment and name. Every account may see them.
+    package func topics(tenant: String, atMost count: Int = 50) async throws -> Page<OwnedTopic> {
         let found = try await store.read {
-            try $0.topics(search: search, tenant: tenant, from: start, atMost: count + 1)
+            try $0.all(OwnedTopic.self, matching: ["tenant": tenant], atMost: count + 1)
         }
-        return Page(items: Array(found.prefix(count)), next: found.count > count ? start + count : nil)
+        return Page(items: Array(found.prefix(count)), next: found.count > count ? count : nil)
     }
 
     /// What the catalogue knows of a topic, without `live`.
@@ -171,17 +169,6 @@ extension SelfService {
 }
 
 extension StoredRows {
-    fileprivate func topics(
-        search: String, tenant: String?, from start: Int, atMost count: Int
-    ) throws -> [OwnedTopic] {
-        let filter = tenant.map { (member: "tenant", value: $0) }
-        // What has no letter or digit cannot be looked for.
-        guard search.contains(where: { $0.isLetter || $0.isNumber }) else {
-            return try page(OwnedTopic.self, where: filter, from: start, atMost: count)
-        }
-        return try self.search(OwnedTopic.self, search, where: filter, from: start, atMost: count)
-    }
-
     fileprivate func view(of name: String, in environment: String, for account: Account) throws -> TopicView {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else {
             throw TenancyRefusal.notFound("topic", name: name)

@@ -109,7 +109,7 @@ extension TopicOutlook {
             monthlyAmount > 0
             ? "Its partitions cost about \(currency.words(monthlyAmount)) a month, before traffic and storage."
             : "It costs what it carries and stores."
-        return "\(opening), with \(Words.count(Int64(partitionCount), "partition")) of "
+        return "\(opening), with \(Words.count(Int64(partitionCount), "partition")), each with "
             + "\(Words.count(Int64(replicationFactor), "replica")). It keeps \(kept). \(cost)"
     }
 }

@@ -29,7 +29,8 @@ enum TopicTab: String, CaseIterable, Sendable {
 
     fileprivate func isOffered(in view: TopicView) -> Bool {
         switch self {
-        case .overview, .lineage, .access: true
+        case .overview, .access: true
+        case .lineage: view.showsRecords || !view.ownAccess.isEmpty
         case .schema: view.showsSchemas
         case .records, .consumers, .completeness: view.showsRecords
         case .settings: view.role != nil

@@ -44,7 +44,8 @@ struct ArrivalView: PageContent {
 
 // The tab Overview.
 extension PortalPages {
-    private static let chartHourCount = 48
+    /// Two days, and the running hour.
+    private static let chartHourCount = 49
     private static let latestRecordCount = 3
 
     @Sendable func showTopic(_ visit: Visit) async throws -> PageAnswer {
@@ -63,16 +64,12 @@ extension PortalPages {
             Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
             view.live?.retentionFact, cost?.fact,
         ]
-        let chart = Panel(
-            "Records written per hour", times: hours.map(\.start),
-            [TimeChart.Series("Records", hours.map(\.recordCount))],
-            words: Words.grouped)
-        let wide = await Stack([hours.contains { $0.recordCount > 0 } ? chart : nil, lineage, programs])
+        let wide = Stack([trafficPanel(hours), programs])
         let narrow = await Stack([glimpse, cost?.panel])
         let parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            Tiles(facts.compactMap(\.self)), Stack([wide, narrow], as: .two),
+            Tiles(facts.compactMap(\.self)), Stack([wide, narrow], as: .two), await lineage,
         ]
         return topicPage(.overview, of: view, visit, Stack(parts))
     }
@@ -84,6 +81,17 @@ extension PortalPages {
             isThere: !records.isEmpty, event: String((records.first?.value ?? "").prefix(200)),
             arrivalHref: .arrival(at: topic).with("environment", visit.environment),
             topicHref: .topic(topic).with("environment", visit.environment))
+    }
+
+    private func trafficPanel(_ hours: [(start: Timestamp, recordCount: Int64)]) -> Panel {
+        guard hours.contains(where: { $0.recordCount > 0 }) else {
+            let text = hours.isEmpty ? "This cannot be told now." : "No record was counted in the last two days."
+            return Panel(title: "Traffic", text: text)
+        }
+        let series = TimeChart.Series("Records", hours.map(\.recordCount))
+        var panel = Panel("Records written per hour", times: hours.map(\.start), [series], words: Words.grouped)
+        panel.text = "In UTC. The last hour is not over yet."
+        return panel
     }
 
     private func glimpse(_ view: TopicView, for account: Account) async -> TopicGlimpse {
@@ -119,11 +127,10 @@ extension PortalPages {
             try await service.cost(ofTopic: topic.name, in: topic.environment, during: .current, for: account)
         }
         guard let monthly else { return (Fact(unknown: "Cost"), nil) }
-        var panel = Panel(title: "What it costs, and whom it serves")
+        var panel = Panel(title: "Who causes its cost")
         if !topic.tenant.isEmpty { panel.link = PageLink("Costs of \(topic.tenant)", .costs(of: topic.tenant)) }
         let (cost, money) = (monthly.value, monthly.tariff.currency.words)
-        let credit = cost.credit < 0 ? " Its owner is credited \(money(-cost.credit)) for what other teams read." : ""
-        panel.text = "\(money(cost.sum)) this month so far.\(credit)"
+        if cost.credit < 0 { panel.text = "Its owner is credited \(money(-cost.credit)) for what other teams read." }
         let rows = cost.users.map { user -> [TableView.Cell] in
             let notes = [
                 user.writtenByteCount > 0 ? "wrote \(Words.size(user.writtenByteCount))" : nil,
@@ -146,7 +153,7 @@ extension Fact {
 
     fileprivate init(rateOf activity: TopicActivity?) {
         self =
-            activity.map { Fact(fact: "Records written", figure: $0.rate, meaning: "since the previous hour began") }
+            activity.map { Fact(fact: "Records written", figure: $0.rate, meaning: "the recent average") }
             ?? Fact(unknown: "Records written")
     }
 
@@ -160,11 +167,8 @@ extension Fact {
 
     fileprivate init(readersOf activity: TopicActivity?) {
         self =
-            activity.map {
-                Fact(
-                    fact: "Read by", figure: Words.count(Int64($0.readerCount), "application"),
-                    meaning: "in the last 7 days")
-            } ?? Fact(unknown: "Read by")
+            activity.map { Fact(fact: "Applications", figure: "\($0.readerCount)", meaning: "have read it in 7 days") }
+            ?? Fact(unknown: "Applications")
     }
 }
 

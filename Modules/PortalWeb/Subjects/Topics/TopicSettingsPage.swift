@@ -73,7 +73,7 @@ extension PortalPages {
     private func settingsPage(_ view: TopicView, _ form: FormView, _ visit: Visit) async -> PageAnswer {
         let actions = await actions(on: view, visit)
         let side: [(any PageContent)?] = [
-            actions.isEmpty ? nil : Panel("The end of the topic, or a new owner", actions),
+            actions.isEmpty ? nil : Panel("For the team’s administrators", actions),
             view.live?.settingsPanel ?? Callout("The cluster does not answer now: its settings are missing.", .warning),
         ]
         let reading = Stack([Callout("Developers and administrators of the team can change these.")] + side)
@@ -154,7 +154,7 @@ extension LiveTopic {
         return Panel(
             title: "All settings, by Kafka’s names",
             text:
-                "\(Words.count(Int64(partitionCount), "partition")) of \(Words.count(Int64(replicationFactor), "replica")).",
+                "\(Words.count(Int64(partitionCount), "partition")), each with \(Words.count(Int64(replicationFactor), "replica")).",
             table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows), isFolded: true)
     }
 }
