@@ -83,6 +83,7 @@ class Company:
         self.till, self.daily = self.shop.application("till"), self.reports.application("daily")
         self.shop.grant(self.daily, self.topic)
         assert not self.till.write(self.topic, aged(72, 71, 6, 5, 4))
+        self.stalled = commit(self.daily, "nightly", {self.topic: 1})
 
 
 @pytest.fixture(scope="module")
@@ -182,7 +183,7 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
 
 
 def test_a_stalled_group_is_a_notice_until_it_moves(company):
-    group = commit(company.daily, "nightly", {company.topic: 1})
+    group = company.stalled
     until(lambda: group in notices(company.reports, "group.stalled"))
     assert not notices(company.shop, "group.stalled")
     commit(company.daily, "nightly", {company.topic: 2})

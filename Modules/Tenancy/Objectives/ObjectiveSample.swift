@@ -62,7 +62,7 @@ extension Draft {
             budget.usedUpAt = nil
             return try endNotices(key)
         }
-        let usedUpAt = budget.usedUpAt ?? now
+        let (isNew, usedUpAt) = (budget.usedUpAt == nil, budget.usedUpAt ?? now)
         budget.usedUpAt = usedUpAt
         let text =
             "Topic '\(topic.name)' has used up the error budget of its \(name) objective of \(target) %. "
@@ -71,7 +71,7 @@ extension Draft {
             Notice(
                 .objectiveMissed, key: key, to: .team(topic.tenant), about: topic.name, text: text,
                 path: "/topics/\(topic.name)", topic: Notice.Topic(topic), occurrence: "\(name)-\(topic.id)-\(usedUpAt)"
-            ))
+            ), delivering: isNew)
     }
 }
 

@@ -7,11 +7,11 @@ internal import Transport
 extension Job {
     /// Samples the lag of all groups, and tells their tenants of those that have stalled.
     package static let groups = Job.inEachEnvironment { worker, environment in
-        await worker.repeating("groups", seconds: 5) {
-            let duration = try await ContinuousClock().measure { try await environment.readGroups() }
+        await worker.repeating("consumer groups", seconds: 5) {
+            try await environment.readGroups()
             try await worker.noteStalls(in: environment)
-            // A cluster with many groups spends about a twentieth of its time answering, at most.
-            try await Task.sleep(for: min(duration * 20, .seconds(50)))
+            // Each hundred groups add a second, so that the cluster's work for the portal hardly grows with them.
+            try await Task.sleep(for: .seconds(min(await environment.groupMemory.count / 100, 50)))
         }
     }
 
