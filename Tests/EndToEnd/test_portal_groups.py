@@ -112,7 +112,7 @@ def test_see_lag(portal, company, browser):
     browser.examine("groups")
     browser.click(f"={group}")
     assert "It has stopped" in browser.text() and "5 hours" in browser.text(".facts")
-    assert f"{company.topic}\t0\t2\t5 hours\t3\t5\tnobody" in browser.text()
+    assert f"{company.topic}\t0\t2\t5 hours\t3\t5" in browser.text()
     browser.examine("group")
     assert [sample["lag"] for sample in tool(portal, company.reports, "group", "history", group)["samples"]][-1] == 2
 
@@ -160,6 +160,7 @@ def test_replay_from_yesterday(company, browser):
     assert company.reports.get(f"groups/{group}")["lag"] == 0
     browser.examine("replay")
     browser.click("=Move the offsets")
+    assert "Start the consumers again" in browser.text()
     assert [record.offset() for record in company.daily.read(company.topic, 3, "replay")] == [2, 3, 4]
 
 
@@ -242,13 +243,13 @@ def test_a_dead_letter_keeps_the_masks_and_the_rights_of_its_original_topic(port
 def test_follow_a_pipeline(portal, browser):
     team = Team(portal, "flow")
     carts, orders, invoices = (team.topic(name) for name in ("carts", "orders", "invoices"))
-    web, checkout, billing = (team.application(name) for name in ("web", "checkout", "billing"))
+    web, checkout, billing, mail = (team.application(name) for name in ("web", "checkout", "billing", "mail"))
     assert not web.write(carts, values(4))
     checkout.read(carts, 4, "checkout", partition=0)
     assert not checkout.write(orders, aged(3, 3, 3, 3))
     billing.read(orders, 1, "billing", partition=0)
     assert not billing.write(invoices, values(1))
-    web.read(orders, 4, "status", partition=0)
+    mail.read(orders, 4, "mail", partition=0)
     until(lambda: sum(bool(edge["groups"]) for edge in team.get(f"topics/{carts}/lineage", depth=3)["graph"]["edges"]) == 3)
 
     browser.sign_in(team)

@@ -8,8 +8,8 @@ extension PortalPages {
     var groupListPages: [PageRoute] { [.get(.groups, showGroups), .get(.consumers(of: ":topic"), showConsumers)] }
 
     private static let columns: [TableView.Column] = [
-        .text("Consumer group", sortKey: "name"), .text("State"), .figure("Members", sortKey: "members"),
-        .figure("Lag", sortKey: "lag"), .figure("Behind", sortKey: "behind"),
+        .text("Consumer group", sortKey: "name"), .text("State"), .figure("Behind", sortKey: "behind"),
+        .figure("Lag", sortKey: "lag"), .figure("Members", sortKey: "members"),
     ]
 
     /// The groups with their state and lag, the one that is furthest behind first; nil if there are none.
@@ -83,9 +83,8 @@ extension PortalPages {
         let reads = namesTopics && !topics.isEmpty ? "reads \(topics.prefix(2).joined(separator: ", "))\(others)" : nil
         return [
             .init(group.name, note: reads, href: href(.group(group.name), in: group.environment)),
-            .init("", tags: [group.tag]), .init("\(group.members.count)"),
-            .init(cause == .unknown ? "–" : Words.grouped(group.lag)),
-            .init(group.behind ?? "–", isWarning: cause.needsAttention),
+            .init("", tags: [group.tag]), .init(group.behind ?? "–", isWarning: cause.needsAttention),
+            .init(cause == .unknown ? "–" : Words.grouped(group.lag)), .init("\(group.members.count)"),
         ]
     }
 

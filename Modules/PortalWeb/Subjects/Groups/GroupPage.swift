@@ -20,7 +20,9 @@ extension PortalPages {
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
         let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
         let path = href(.group(group.name), in: environment)
+        let moved = Callout("The offsets have moved. Start the consumers again.", .good)
         let parts: [(any PageContent)?] = [
+            visit.values.filled("moved") != nil && group.members.isEmpty ? moved : nil,
             Refreshing(id: "lag", from: path, everySeconds: 10, present), historyPanel(of: group, visit),
             Refreshing(id: "partitions", from: path, everySeconds: 10, details),
             letters, seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
@@ -70,18 +72,18 @@ extension PortalPages {
         let partitions = group.topics.flatMap { topic in topic.partitions.map { (topic: topic.name, lag: $0) } }
         let rows = partitions.sorted { $0.lag.lag ?? 0 > $1.lag.lag ?? 0 }.map { topic, lag -> [TableView.Cell] in
             let age = lag.lagMilliseconds ?? 0
+            let reader = readers["\(topic)/\(lag.index)"].map { "read by \($0)" }
             return [
-                .init(topic, href: href(.consumers(of: topic), in: group.environment)), .init("\(lag.index)"),
+                .init(topic, note: reader, href: href(.consumers(of: topic), in: group.environment)),
+                .init("\(lag.index)"),
                 .init(lag.lag.map(Words.grouped) ?? "–"),
                 .init(age < 1_000 ? "–" : Words.duration(milliseconds: age), isWarning: age >= 60_000),
                 .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
-                .init(readers["\(topic)/\(lag.index)"] ?? "nobody"),
             ]
         }
-        let figures = ["Partition", "Lag", "Behind", "Committed", "End"].map { TableView.Column.figure($0) }
         return Panel(
             title: "Partitions", text: rows.isEmpty ? "It reads no topic." : nil,
-            table: TableView(columns: [.text("Topic")] + figures + [.text("Read by")], rows: rows))
+            table: TableView(["Topic", "Partition", "Lag", "Behind", "Committed", "End"], rows: rows))
     }
 
     private func deletion(of group: GroupStatus, _ visit: Visit) -> ActionView {
@@ -99,7 +101,7 @@ extension GroupStatus {
             let tenths = Int64((value * 10).rounded())
             return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
         }
-        var age = behind == nil ? "no record waits long" : "the age of the oldest of them"
+        var age = behind == nil ? "no record waits long" : "since the oldest of them came"
         if case .catchingUp(let seconds) = cause {
             age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
         }

@@ -20,7 +20,9 @@ extension PortalPages {
                 group: group.name, topic: visit.values.filled("topic"), to: visit.values["to"],
                 isDryRun: visit.isPreview,
                 in: group.environment, by: visit.account)
-            guard visit.isPreview else { return .seeOther(href(.group(group.name), in: group.environment), .saved) }
+            guard visit.isPreview else {
+                return .seeOther(href(.group(group.name), in: group.environment).with("moved", 1))
+            }
             return page(replaying: group, form, preview(of: replay, for: group, visit))
         } catch let refusal as TenancyRefusal {
             RequestTrail.note { $0.refusal = refusal }
@@ -36,7 +38,7 @@ extension PortalPages {
         )
         let running = "Stop its consumers first: it has \(Words.count(Int64(group.members.count), "member"))."
         let warning = group.members.isEmpty || form.problem != nil ? nil : Callout(running, .warning)
-        var page = PageView(head, at: .groups, [warning, preview, form])
+        var page = PageView(head, at: .groups, [warning, Stack([form, preview], as: .columns)])
         page.tab = "Replay"
         return .page(page)
     }
@@ -49,8 +51,8 @@ extension PortalPages {
                 "topic", "Topic", visit.values["topic"], (topics.count == 1 ? [] : [("", "All its topics")]) + topics),
             FormField(
                 name: "to", label: "Read from", value: target,
-                help: "yesterday, an age such as 2h, or a time such as 2027-12-31 18:00 (UTC). “earliest” reads all "
-                    + "records again, and “latest” skips all that wait.", isName: true, autocomplete: "off"),
+                help: "“yesterday”, an age such as 2h, or a time such as 2027-12-31 18:00 (UTC). “earliest” reads "
+                    + "all records again, and “latest” skips all that wait.", isName: true, autocomplete: "off"),
         ]
         return FormView(
             heading: "", action: href(.replay(of: group.name), in: group.environment), csrf: visit.session.csrfToken,
@@ -60,8 +62,13 @@ extension PortalPages {
 
     private func preview(of replay: Replay, for group: GroupStatus, _ visit: Visit) -> Panel {
         let start = replay.time.map { TimeText($0).exact } ?? (replay.target == "latest" ? "the end" : "the beginning")
-        var effect = "From \(start), the group reads \(Words.count(replay.repeatedCount, "record")) again"
-        effect += replay.skippedCount == 0 ? "." : ", and skips \(Words.count(replay.skippedCount, "record"))."
+        let effects = [
+            replay.repeatedCount > 0 ? "reads \(Words.count(replay.repeatedCount, "record")) again" : nil,
+            replay.skippedCount > 0 ? "skips \(Words.count(replay.skippedCount, "record"))" : nil,
+        ].compactMap(\.self)
+        let effect =
+            "Going on from \(start), the group "
+            + (effects.isEmpty ? "neither repeats nor skips a record." : "\(effects.joined(separator: " and ")).")
         let rows = replay.moves.map { move -> [TableView.Cell] in
             let distance = move.to - (move.from ?? move.to)
             let change = distance == 0 ? "–" : "\(Words.grouped(abs(distance))) \(distance < 0 ? "again" : "skipped")"
