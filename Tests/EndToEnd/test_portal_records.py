@@ -194,6 +194,17 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     assert schema.count(">masked<") == 1 and "Masked, but not a field" in schema and "by <bdi>Ann Lee" in schema
 
 
+def test_a_dead_letter_has_the_masks_of_its_original_topic(portal):
+    team = Team(portal)
+    origin = team.create("people", maskedFields=["email"])
+    failure = {"__connect.errors.topic": origin, "__connect.errors.exception.message": "bad address planted"}
+    for value, headers in (({"id": 1, "email": "planted"}, failure), ({"id": 2, "email": "public"}, {})):
+        assert team.produce(json.dumps(value), headers=headers) is None
+    text = team.account.get(f"topics/{team.topic}/records/download").text
+    assert "planted" not in text and "public" in text
+    assert (numbers(team, contains="planted"), numbers(team, field="id=1")) == ([], [1])
+
+
 def test_a_record_is_sent_by_the_schemas_and_the_tool_does_the_same(portal):
     team = Team(portal)
     team.register(ORDER)
@@ -286,6 +297,7 @@ def test_send_a_test_event_from_the_page(portal, browse):
     browser.fill("#value", example.replace('"id"', '"number"'))
     browser.click("=Send the record")
     assert "'id'" in browser.text("#value-help") and browser.run("document.querySelector('#key').value") == "4711"
+    browser.errors.clear()
     browser.fill("#value", example)
     browser.click("=Send the record")
     assert "stored at offset 0" in browser.text() and '"amount": 1.50' in browser.text() and "trace: 7f3a" in browser.text()

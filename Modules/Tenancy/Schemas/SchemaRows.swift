@@ -4,7 +4,7 @@ public import Primitives
 
 /// The account that registered a version of a schema in the portal. The registry itself keeps no authors.
 public struct SchemaAuthor: Row {
-    public static let kind = "schemaAuthor"
+    public static let kind = "schema-author"
 
     public var environment, subject: String
     public var version: Int32
@@ -27,7 +27,7 @@ public struct SchemaAuthor: Row {
 
 /// How far the portals have looked through an environment's `_schemas` for breaking changes.
 public struct SchemaBookmark: Row {
-    public static let kind = "schemaBookmark"
+    public static let kind = "schema-bookmark"
 
     /// The environment's name.
     public var id: String

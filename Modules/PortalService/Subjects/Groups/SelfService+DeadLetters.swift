@@ -30,17 +30,8 @@ extension SelfService {
     ) async throws -> (letters: [SeenLetter], next: String?) {
         var query = RecordQuery()
         (query.cursor, query.count) = (cursor, Self.letterCountMax)
-        var found = try await records(of: name, in: environment, matching: query, for: account, from: host)
+        let found = try await records(of: name, in: environment, matching: query, for: account, from: host)
         let topic = try await entry(of: name, in: environment, for: account).topic
-        // Only the records tell which masks apply. A second scan may find new ones, so it is checked like the first.
-        var masked = topic
-        while true {
-            let lacking = try await masks(ofOriginsOf: found.records, in: topic.environment).subtracting(
-                masked.maskedFields)
-            guard !lacking.isEmpty else { break }
-            masked.maskedFields += lacking.sorted()
-            found = try await RecordScan(of: masked, query, registry: registry(of: topic, for: account)).run()
-        }
         var refusals: [String: TenancyRefusal] = [:]
         for origin in Set(found.records.compactMap(\.deadLetter?.topic)) {
             refusals[origin] = try await refusal(toResendFrom: topic, to: origin, for: account)
@@ -68,16 +59,6 @@ extension SelfService {
                 .filter { $0.environment == environment }
             let named = Set(topics.compactMap { $0.settings[SchemaValidation.deadLetterSetting] })
             return topics.map(\.name).filter { named.contains($0) || DeadLetter.isUsualName($0) }
-        }
-    }
-
-    private func masks(ofOriginsOf records: [SeenRecord], in environment: String) async throws -> Set<String> {
-        try await store.read { rows in
-            let origins = Set(records.compactMap(\.deadLetter?.topic))
-            return Set(
-                try origins.flatMap {
-                    try rows.find(OwnedTopic.self, OwnedTopic.id(environment, $0))?.maskedFields ?? []
-                })
         }
     }
 }

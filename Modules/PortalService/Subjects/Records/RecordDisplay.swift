@@ -57,10 +57,11 @@ package struct SeenRecord: Sendable {
 
 /// Turns records into text.
 struct RecordDisplay: Sendable {
-    let mask: FieldMask
+    let masks: RecordMasks
     let schemas: RecordSchemas
 
     func seen(_ record: Record, in partition: TopicPartition) -> SeenRecord {
+        let mask = masks.mask(of: record)
         let (key, value) = (content(.key, of: record), content(.value, of: record))
         let texts = mask.showing(key: key?.content, value: value?.content)
         var seen = SeenRecord(
@@ -68,7 +69,8 @@ struct RecordDisplay: Sendable {
             key: texts.key, value: texts.value)
         seen.headers = record.headers.map { header in
             let name = Self.text(header.key.array)
-            return SeenRecord.Header(name: name, value: header.value.map { text(ofHeader: name, $0.array) })
+            return SeenRecord.Header(
+                name: name, value: header.value.map { text(ofHeader: name, $0.array, under: mask) })
         }
         (seen.format, seen.byteCount) = (value?.format, record.contentByteCount)
         seen.deadLetter = DeadLetter(record).map { mask.isEmpty ? $0 : $0.masked }
@@ -85,7 +87,7 @@ struct RecordDisplay: Sendable {
     }
 
     /// A mask finds no fields in binary bytes, so it hides them all.
-    private func text(ofHeader name: String, _ bytes: [UInt8]) -> String {
+    private func text(ofHeader name: String, _ bytes: [UInt8], under mask: FieldMask) -> String {
         if !mask.isEmpty, DeadLetter.mayQuoteRecord(header: name) { return FieldMask.placeholder }
         if ByteText.isText(bytes) { return mask.showing(header: name, value: bytes) }
         return mask.isEmpty ? ByteText.escaped(bytes) : FieldMask.placeholder

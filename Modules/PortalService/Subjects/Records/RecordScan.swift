@@ -19,9 +19,9 @@ struct RecordScan {
     private let topic: OwnedTopic
     private let query: RecordQuery
     private let registry: VisibleRegistry
-    private let mask: FieldMask
     private let worker: ScanWorker
     private let deadline = ContinuousClock.now + Self.durationMax
+    private var masks: RecordMasks
     private var sieve: RecordSieve
     private var partitions: [PartitionScan] = []
     private var taken: [(record: Record, partition: TopicPartition)] = []
@@ -30,7 +30,7 @@ struct RecordScan {
     private var warnings: [String] = []
 
     init(of topic: OwnedTopic, _ query: RecordQuery, registry: VisibleRegistry) {
-        (self.topic, self.query, self.registry, mask) = (topic, query, registry, FieldMask(topic.maskedFields))
+        (self.topic, self.query, self.registry, masks) = (topic, query, registry, RecordMasks(of: topic))
         worker = query.conditions.isEmpty && !query.isWhole ? .browsing : .searching
         let period = (query.from ?? Timestamp(.min))...(query.to ?? Timestamp(.max))
         sieve = RecordSieve(filter: query.filter, period: period, isBackward: query.isNewestFirst)
@@ -88,10 +88,11 @@ struct RecordScan {
         scan.rest =
             scan.isBackward
             ? scan.rest.lowerBound..<progress.rest.upperBound : progress.rest.lowerBound..<scan.rest.upperBound
-        (scan.hits, scan.time) = (progress.hits[...], progress.time ?? scan.time)
+        scan.hits = try await confirmed(progress.hits, of: scan.partition)[...]
+        scan.time = progress.time ?? scan.time
         partitions[index] = scan
         fetchedByteCount += step.byteCount
-        hitByteCount += progress.hitByteCount
+        hitByteCount += scan.hits.reduce(0) { $0 + $1.contentByteCount }
         for offset in progress.unreadable {
             warn("The batch at offset \(offset) of \(scan.partition) is damaged or too large, and was skipped.")
         }
@@ -100,7 +101,7 @@ struct RecordScan {
     private func sift(
         _ batches: [Batch], of partition: TopicPartition, _ progress: RecordSieve.Progress
     ) async -> RecordSieve.Progress {
-        let (display, filter) = (RecordDisplay(mask: mask, schemas: sieve.schemas), query.filter)
+        let (display, filter) = (display, query.filter)
         let (countMax, byteCountMax) = (query.count - taken.count, Self.hitByteCountMax / 2 / partitions.count)
         return await worker.run { [sieve] in
             var progress = progress
@@ -128,9 +129,19 @@ struct RecordScan {
         }
     }
 
+    private var display: RecordDisplay { RecordDisplay(masks: masks, schemas: sieve.schemas) }
+
+    /// Leaves out the dead letters that match only in what their original topics mask.
+    private mutating func confirmed(_ hits: [Record], of partition: TopicPartition) async throws -> [Record] {
+        try await masks.lookUpOrigins(of: hits, in: registry.store)
+        guard masks.hasMaskedOrigins, !query.conditions.isEmpty else { return hits }
+        return await worker.run { [display, filter = query.filter] in
+            hits.filter { filter.matches(display.seen($0, in: partition)) }
+        }
+    }
+
     private func shown() async -> [SeenRecord] {
-        let display = RecordDisplay(mask: mask, schemas: sieve.schemas)
-        return await worker.run { [taken, query] in
+        await worker.run { [taken, query, display] in
             taken.map {
                 let record = display.seen($0.record, in: $0.partition)
                 return query.isWhole ? record : record.shortened

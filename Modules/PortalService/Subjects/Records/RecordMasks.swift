@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import RecordBatch
+internal import Tenancy
+
+/// The masks of the records of one topic. A dead letter is a record of another topic, so that topic's masks hold too.
+struct RecordMasks: Sendable {
+    private let topic: OwnedTopic
+    private let own: FieldMask
+    /// The masked fields of the topics that dead letters have named so far.
+    private var originFields: [String: [String]] = [:]
+
+    init(of topic: OwnedTopic) { (self.topic, own) = (topic, FieldMask(topic.maskedFields)) }
+
+    /// Whether any record has needed more than the topic's own masks.
+    var hasMaskedOrigins: Bool { originFields.values.contains { !$0.isEmpty } }
+
+    /// Complete only for a record whose origins have been looked up.
+    func mask(of record: Record) -> FieldMask {
+        let more = Self.origins(of: record).flatMap { originFields[$0] ?? [] }
+        return more.isEmpty ? own : FieldMask(topic.maskedFields + more)
+    }
+
+    mutating func lookUpOrigins(of records: [Record], in store: TenancyStore) async throws {
+        let unknown = Set(records.flatMap(Self.origins)).filter { originFields[$0] == nil }
+        guard !unknown.isEmpty else { return }
+        let found = try await store.read { [topic] rows in
+            try unknown.map { ($0, try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0))?.maskedFields) }
+        }
+        for (name, fields) in found { originFields[name] = fields ?? [] }
+    }
+
+    /// A record that has failed several times names a topic for each failure.
+    private static func origins(of record: Record) -> [String] {
+        record.headers.compactMap { header in
+            let name = String(decoding: header.key.array, as: UTF8.self)
+            return name.hasSuffix("topic") ? DeadLetter(headers: [(name, header.value?.array ?? [])])?.topic : nil
+        }
+    }
+}
