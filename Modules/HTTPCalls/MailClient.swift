@@ -57,9 +57,11 @@ public struct MailRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     /// The reply's last line: `550 5.1.1 No such user`.
     public let reply: String
 
-    /// Nil unless the last reply is negative.
+    /// Nil unless the last reply is negative, apart from the one to QUIT.
     init?(inReplies lines: [String]) {
-        guard let line = lines.last, line.hasPrefix("4") || line.hasPrefix("5") else { return nil }
+        guard let line = lines.last(where: { !$0.hasPrefix("221") }), ["4", "5"].contains(line.first) else {
+            return nil
+        }
         reply = String(line.prefix(200))
     }
 

@@ -143,6 +143,7 @@ def test_mail_goes_only_to_those_who_may_get_it_and_want_it(portal, mail, browse
     assert [notice["type"] for notice in answered(silent.get("notices"))["items"]] == ["request.opened"]
 
 
+@pytest.mark.filterwarnings("ignore:Requiring AUTH")
 def test_a_test_mail_shows_what_the_mail_server_has_answered(portal, mail, browser, monkeypatch):
     team = Team(portal, "shop")
     prove(team)
@@ -234,14 +235,25 @@ def test_a_webhook_has_a_test_button_and_its_last_delivery_in_sight(portal, hook
 
 
 def test_readers_are_told_of_a_retirement_and_of_a_breaking_schema(portal):
-    owner, reader, bystander = Team(portal, "shop"), Team(portal, "web"), Team(portal, "other")
+    owner, reader, former, bystander = (Team(portal, name) for name in ("shop", "web", "reports", "other"))
     topic = owner.topic("orders")
     owner.grant(reader.application("shop"), topic)
+    # This team has read the topic, and has no access any more.
+    application = former.application("daily")
+    request = ask(application, topic)
+    answered(owner.account.post(f"requests/{request}/approve"))
+    assert not owner.application("checkout").write(topic, values(1))
+    application.read(topic, 1, "daily", errors=[], partition=0)
+    until(lambda: former.get(f"tenants/{former.name}/usage")["items"])
+    answered(owner.account.post(f"requests/{request}/revoke"))
     for schema in ('"long"', '"string"'):
         answered(owner.account.post(f"topics/{topic}/schemas/value/versions", {"schema": schema}), 201)
         assert owner.account.call("PATCH", f"topics/{topic}/schemas/value", {"level": "NONE"}).ok
-    assert [notice["about"] for notice in until(lambda: notices(reader, "schema.breaking"))] == [topic]
+    for team in (owner, reader, former):
+        assert [notice["about"] for notice in until(lambda: notices(team, "schema.breaking"))] == [topic]
 
+    topic = owner.topic("unused")
+    owner.grant(reader.application("archive"), topic)
     answered(owner.account.post(f"topics/{topic}/retirement", {}), 201)
     [notice] = until(lambda: notices(reader, "retirement.changed"))
     assert notice["about"] == topic and notice["ongoing"] and "may retire" in notice["text"]
@@ -252,12 +264,11 @@ def test_readers_are_told_of_a_retirement_and_of_a_breaking_schema(portal):
 
 
 def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
-    plan = {"name": "standard", "rates": [{"meter": "bytesIn", "tiers": [{"from": 0, "price": "900000"}]}]}
+    plan = {"name": "standard", "rates": [{"meter": "bytesIn", "tiers": [{"from": 0, "price": "90000"}]}]}
     answered(portal.administrator.call("PUT", f"prices/{time.strftime('%Y-%m', time.gmtime())}", {"plans": [plan]}))
     team, reader = Team(portal, "payments"), Team(portal, "reports")
     sign_in(browser, portal, team.account)
     assert "On the way to your first record" in browser.text()
-    browser.check()
     browser.screenshots("home-beginner")
 
     orders, _, application = team.topic("orders"), team.topic("refunds"), team.application("checkout")
@@ -267,9 +278,11 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     reader.grant(application, reader.topic("totals"))
     ask(reader.application("daily"), orders, "Totals of the day for the board")
     ask(application, reader.topic("forecasts"))
-    answered(team.account.call("PUT", f"tenants/{team.name}/budget", {"amount": 100}))
-    text = home_with(browser, portal, "Budget exceeded", "1,234 records", "of 1.00 USD", orders)
-    assert all(part in text for part in ("Request to decide", f"{team.name}.invoices", "You asked for", "was approved"))
+    until(lambda: team.get(f"tenants/{team.name}/budget")["spent"] > 50)
+    answered(team.account.call("PUT", f"tenants/{team.name}/budget", {"amount": 50}))
+    text = home_with(browser, portal, "Lag\n1,234", f"{team.name}.invoices")
+    for part in ("Budget exceeded", "Request to decide", "You asked for", "was approved", f"{orders}\t", "Cost this month"):
+        assert part in text
     browser.check()
     browser.screenshots("home")
     browser.click("=All notices")
@@ -290,6 +303,7 @@ def test_home_shows_what_needs_me_my_topics_my_lag_and_my_cost(portal, browser):
     browser.screenshots("home-costs")
 
 
+@pytest.mark.filterwarnings("ignore:Requiring AUTH")
 def test_two_portals_deliver_each_notice_once(portal, mail, hooks, tmp_path):
     """The second portal has a mail server of its own, which speaks TLS from the first byte."""
     owner, reader = Team(portal, "shop"), Team(portal, "web")

@@ -4,7 +4,7 @@ extension Draft {
     /// Tells those who decide an open request. Former deciders lose their notice.
     mutating func tellDeciders(of request: ApprovalRequest, delivering: Bool = true) throws {
         try endNotices(request.noticeKey)
-        let text = "\(request.createdBy) of team '\(request.tenant)' asks for \(request.wish): \(request.purpose)"
+        let text = "\(request.createdBy) asks for \(request.wish): \(request.purpose)"
         let deciders: Audience = request.decider.isEmpty ? .platform : .admins(of: request.decider)
         try raise(request.notice(.requestOpened, to: deciders, text), delivering: delivering)
     }
@@ -39,8 +39,8 @@ extension ApprovalRequest {
     public var noticeKey: String { "request/\(id)" }
 
     fileprivate var wish: String {
-        guard let access else { return "topic '\(topicName)' as an exception to the policies" }
-        return "\(access.operation.rawValue) access of application '\(access.application)' to topic '\(topicName)'"
+        guard let access else { return "the topic \(topicName) as an exception to the policies" }
+        return "\(access.application) to \(access.operation.rawValue) \(topicName)"
     }
 
     fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String) -> Notice {

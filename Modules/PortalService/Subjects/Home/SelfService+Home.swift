@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Ledger
-internal import Primitives
+package import Primitives
 internal import Synchronization
 package import Tenancy
 
@@ -17,6 +17,7 @@ package struct TeamFigures: Sendable {
     package var forecasts: [Outlook.Forecast] = []
     /// Nil until the worker has computed the costs once.
     package var currency: Currency?
+    package var costsComputedAt: Timestamp?
     /// Whether an application of theirs has access to a topic of another tenant.
     package var usesOthers = false
 }
@@ -45,7 +46,7 @@ extension SelfService {
         figures.groups.sort { $0.status.lagMilliseconds > $1.status.lagMilliseconds }
         if let outlook = costMetrics.outlook.withLock({ $0 }) {
             figures.forecasts = outlook.forecasts.filter { tenants.contains($0.tenant) }
-            figures.currency = outlook.currency
+            (figures.currency, figures.costsComputedAt) = (outlook.currency, outlook.computedAt)
         }
         return figures
     }

@@ -18,17 +18,18 @@ extension PortalPages {
             meaning: "into \(isCut ? "the first" : "your") \(topicCount)", detailsHref: .topics)
 
         let groupCount = Words.count(Int64(figures.groups.count), "consumer group")
-        let troubledCount = figures.groups.count(where: \.status.cause.needsAttention)
+        let isTroubled = figures.groups.contains(where: \.status.cause.needsAttention)
         let lag = Fact(
-            fact: "Lag", figure: Words.count(figures.groups.reduce(0) { $0 + $1.status.lag }, "record"),
-            meaning: troubledCount > 0 ? "\(troubledCount) of \(groupCount) to look at" : "in \(groupCount)",
-            isWarning: troubledCount > 0, detailsHref: .groups)
+            fact: "Lag", figure: Words.grouped(figures.groups.reduce(0) { $0 + $1.status.lag }),
+            meaning: "records to read in \(groupCount)",
+            isWarning: isTroubled, detailsHref: .groups)
 
         var cost = Fact(fact: "Cost this month", figure: "–", meaning: "not known yet", detailsHref: .costs)
-        if let money = figures.currency?.words {
+        if let money = figures.currency?.words, let time = figures.costsComputedAt {
             cost = Fact(
                 fact: cost.fact, figure: money(figures.forecasts.reduce(0) { $0 + $1.spent }),
-                meaning: "forecast \(money(figures.forecasts.reduce(0) { $0 + $1.amount }))",
+                meaning:
+                    "as of \(TimeText(time).ago); forecast \(money(figures.forecasts.reduce(0) { $0 + $1.amount }))",
                 isWarning: figures.forecasts.contains(where: \.isNearBudget), detailsHref: .costs)
         }
         return Tiles([traffic, lag, cost])
@@ -50,9 +51,20 @@ extension PortalPages {
         }
     }
 
+    /// It has fewer columns than the list of consumer groups, so that it fits a phone.
     func groupsPanel(_ figures: TeamFigures) -> Panel? {
-        let link = figures.groups.count > Self.rowCountMax ? PageLink("All consumer groups", .groups) : nil
-        return groupsTable(Array(figures.groups.prefix(Self.rowCountMax))).map {
+        let rows = figures.groups.prefix(Self.rowCountMax).map(\.status).map { group -> [TableView.Cell] in
+            let isTroubled = group.cause.needsAttention
+            return [
+                .init(
+                    group.name, note: tags(in: group.environment).first,
+                    href: href(.group(group.name), in: group.environment),
+                    tags: [Tag(group.cause.label, isTroubled ? .warning : .neutral)]),
+                .init(Words.grouped(group.lag), isWarning: isTroubled),
+            ]
+        }
+        let link = figures.groups.count > rows.count ? PageLink("All consumer groups", .groups) : nil
+        return TableView(["Consumer group", "Lag"], rows: rows).map {
             Panel(title: "Your consumer groups", table: $0, link: link)
         }
     }

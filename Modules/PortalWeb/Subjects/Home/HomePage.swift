@@ -36,7 +36,9 @@ extension PortalPages {
             head.mainAction = PageLink("New topic", .newTopic)
         }
         guard overview.hasTenant else {
-            return .page(PageView(head, at: .home, parts + [panel("Needs you", urgent)]))
+            parts += [panel("Needs you", urgent), news.isEmpty ? nil : panel("Lately", news)]
+            if account.isPlatformAdmin { parts.append(await platformCostsPanel(for: account)) }
+            return .page(PageView(head, at: .home, parts))
         }
         let work = Stack([panel("Needs you", urgent), topicsPanel(figures), groupsPanel(figures)])
         let side = Stack([
@@ -89,7 +91,9 @@ extension PortalPages {
         let rows = service.health.map { health -> (String, TableView.Cell) in
             let tone: Tone = health.state == .healthy ? .good : health.state == .down ? .bad : .warning
             let state = health.checkedAt == nil ? Tag("not checked yet") : Tag(health.state.rawValue, tone)
-            return (health.environment, .init("", note: health.summary.isEmpty ? nil : health.summary, tags: [state]))
+            let brokers = Words.count(Int64(health.answeringBrokers.count), "broker")
+            let note = health.summary.isEmpty ? nil : health.summary
+            return (health.environment, .init(health.state == .healthy ? brokers : "", note: note, tags: [state]))
         }
         return Panel("Clusters", link: PageLink("Brokers, controllers and findings", .admin), [Properties(rows)])
     }
