@@ -91,7 +91,7 @@ def test_manage_users_and_reset_a_password(portal, browser):
     browser.press("Enter", loads=True)
     assert heir.email not in browser.text()
     browser.click("=Märta Rossi")
-    for text in ("nobody administers claims", "claims.intake", "read-only"):
+    for text in ("nobody administers the team claims", "claims.intake", "read-only"):
         assert text in browser.text()
     look(browser, "person")
     shown = tool(portal, portal.administrator, "portal", "account", leaver.email)

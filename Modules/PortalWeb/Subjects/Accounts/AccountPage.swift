@@ -55,19 +55,20 @@ extension PortalPages {
                 freshToken.map { SecretView(lead: "Your new token", secret: $0) },
                 holdings.tokensTable(csrf: csrf, revokingAt: PagePath.revokeToken), newTokenForm(csrf: csrf),
             ])
-        let actions = Panel(
+        let session = Panel(
             "Signing in",
             [
+                PostButton(csrf: csrf, label: "Sign out", href: .signOut),
                 account.passwordHash == nil ? nil : passwordAction(visit.session),
                 holdings.deletion(csrf: csrf, href: .deleteOwnAccount),
             ])
         let head = PageHead(
-            heading: account.name, tags: account.tags, buttons: [PageLink("Notices and mail", PagePath("notices"))],
-            intro: account.email,
-            below: PostButton(csrf: csrf, label: "Sign out", href: .signOut, style: "plain sign-out").html)
-        var page = PageView(head, at: .account, [proofOffer(visit), teams, tokens, actions])
-        page.ancestors = []
-        return .page(page)
+            heading: account.name, tags: account.tags, buttons: [PageLink("Notices and mail", .notices)],
+            intro: account.email)
+        let standing = Stack([teams, session], as: .columns)
+        // A new token has to be in sight.
+        let parts: [any PageContent] = freshToken == nil ? [standing, tokens] : [tokens, standing]
+        return .page(PageView(head, at: .account, [proofOffer(visit)] + parts))
     }
 
     private func proofOffer(_ visit: Visit) -> (any PageContent)? {
@@ -77,7 +78,7 @@ extension PortalPages {
         }
         return Panel(
             "Your address is not proved yet",
-            text: "Until it is, you get no mail, and roles that teams have named it for wait.",
+            text: "Prove it to get notices by mail, and the roles to which teams have invited it.",
             [PostButton(csrf: visit.session.csrfToken, label: "Mail me a link", href: .proofMail)])
     }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalService
+internal import Primitives
 internal import Tenancy
 
 // What an account has, for its holder's page and for that of the platform's administrators.
@@ -11,6 +13,14 @@ extension Account {
             (provedAt == nil, Tag("address not proved")),
         ]
         return all.filter(\.0).map(\.1)
+    }
+}
+
+extension AccessToken {
+    /// The stored time is exact only to the hour.
+    fileprivate var lastUse: String {
+        guard let lastUsedAt else { return "none seen" }
+        return isNews(useAt: .now) ? TimeText(lastUsedAt).ago : "within the hour"
     }
 }
 
@@ -30,17 +40,15 @@ extension Holdings {
 
     func tokensTable(csrf: String, revokingAt href: (String) -> PagePath) -> TableView? {
         let rows: [[TableView.Cell]] = tokens.sorted { $0.createdAt > $1.createdAt }.map { token in
-            let label = token.label.isEmpty ? "without a name" : token.label
+            let label = token.label.isEmpty ? "made on \(Words.date(token.createdAt))" : token.label
             let revoke = PostButton(csrf: csrf, label: "Revoke", href: href(token.id), subject: label, style: "link")
+            let end = token.expiresAt.map { "expires on \(Words.date($0))" } ?? "does not expire"
             return [
-                .init(
-                    label, note: "made \(TimeText(token.createdAt).ago)",
-                    tags: token.isReadOnly == true ? [Tag("read-only")] : []),
-                .init(token.lastUsedAt.map { TimeText($0).ago } ?? "none seen"),
-                .init(token.expiresAt.map(Words.date) ?? "never"), .init("", button: revoke),
+                .init(label, note: end, tags: token.isReadOnly == true ? [Tag("read-only")] : []),
+                .init(token.lastUse), .init("", button: revoke),
             ]
         }
-        return TableView(columns: [.text("Token"), .text("Last use"), .text("Expires"), .figure("Action")], rows: rows)
+        return TableView(columns: [.text("Token"), .text("Last use"), .figure("Action")], rows: rows)
     }
 
     func deletion(csrf: String, href: PagePath) -> ActionView {

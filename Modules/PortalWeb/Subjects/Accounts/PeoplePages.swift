@@ -43,12 +43,12 @@ extension PortalPages {
             matching: visit.values.filled("search"), from: query.start, atMost: query.count, for: visit.account)
         let rows: [[TableView.Cell]] = page.items.map {
             [
-                .init($0.name, note: $0.email, href: .person($0.email.formEncoded)), .init("", tags: $0.tags),
+                .init($0.name, note: $0.email, href: .person($0.email.formEncoded), tags: $0.tags),
                 .init(Words.date($0.createdAt)),
             ]
         }
         let list = ListView(
-            query, columns: [.text("Person"), .text("Standing"), .figure("Since")], rows: rows,
+            query, columns: [.text("Person"), .figure("Since")], rows: rows,
             hasMore: page.next != nil, filters: [.text("search", "Name or address", visit.values)],
             empty: "No account has such a name or address.")
         return .page(AdminTab.accounts.page([list]))
@@ -64,7 +64,7 @@ extension PortalPages {
         )
         let orphans = holdings.orphanedTenants
         let warning = Callout(
-            "Without this account, nobody administers \(orphans.joined(separator: ", ")).",
+            "Without this account, nobody administers the \(orphans.count == 1 ? "team" : "teams") \(orphans.joined(separator: ", ")).",
             account.isDisabled ? .bad : .warning)
         let successors = orphans.map { successorAction(for: $0, csrf: csrf, back: .person(step)) }
         var teams = Panel("Teams", holdings.teamsTable, empty: "It is in no team.")
@@ -73,7 +73,8 @@ extension PortalPages {
             "Tokens", holdings.tokensTable(csrf: csrf) { .revokeToken($0, of: step) }, empty: "It has no token.")
         let keys = Panel(
             "Keys that this person was shown",
-            text: "They belong to the applications, and go on working without the account. Replace them if it leaves.",
+            text:
+                "They belong to the applications, and go on working without the account. Replace them when the person leaves.",
             keysTable(holdings), empty: "None that still works.")
         let actions =
             account.has(visit.account.email)

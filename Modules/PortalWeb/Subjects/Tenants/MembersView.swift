@@ -39,14 +39,6 @@ extension RosterEntry {
 extension TenantRole {
     var name: String { self == .admin ? "administrator" : rawValue }
 
-    var meaning: String {
-        switch self {
-        case .viewer: "Viewer: looks"
-        case .developer: "Developer: makes topics and keys"
-        case .admin: "Administrator: decides and names members"
-        }
-    }
-
     /// All roles, with this one chosen.
     var options: [FormField.Option] {
         Self.allCases.map { FormField.Option(choice: $0.rawValue, text: $0.name, isChosen: $0 == self) }

@@ -121,7 +121,9 @@ extension PortalPages {
             "email", "Email of a colleague", FormValues(""),
             help: "Or group:NAME. An address without an account is invited.")
         email.autocomplete = "email"
-        let roles = FormField.choice("role", "Role", "developer", TenantRole.allCases.map { ($0.rawValue, $0.meaning) })
+        let roles = FormField.choice(
+            "role", "Role", "developer", help: "Viewers look. Developers make topics and keys. Administrators decide.",
+            TenantRole.allCases.map { ($0.rawValue, $0.name) })
         let form = LineForm(csrf: csrf, href: .members(of: team), fields: [email, roles], button: "Add")
         let table = MembersView(csrf: csrf, membersHref: .members(of: team), people: people)
         return Panel("Members", [table, isEditable ? form : nil])
