@@ -30,7 +30,7 @@ extension APIServer {
                 .post, "tenants/{tenant}/access-rules/repair", "Repair the cluster's rules for a tenant's applications",
                 .developer, query: [.environment]
             ) { try await accessRules($0, repairs: true) }.offered(
-                on: PagePath("admin", "access-rules", ":team", "repair"), by: "tenant rules"),
+                on: .repairRules(of: ":team"), by: "tenant rules"),
         ]
     }
 

@@ -23,13 +23,13 @@ extension APIServer {
                 use: deleteTenant
             ).offered(on: .deleteTeam(":team"), by: "tenant delete"),
             Route(.put, "tenants/{tenant}/quota", "Replace the quota of a tenant", .platformAdmin, use: setQuota)
-                .offered(on: PagePath("admin", "teams", ":team", "quota"), by: "tenant quota"),
+                .offered(on: .quota(of: ":team"), by: "tenant quota"),
             Route(.get, "default-quota", "The quota that new tenants begin with", .account, use: defaultQuota).offered(
                 on: AdminTab.teams.path, by: "tenant default-quota"),
             Route(
                 .put, "default-quota", "Replace the quota that new tenants begin with", .platformAdmin,
                 use: setDefaultQuota
-            ).offered(on: PagePath("admin", "default-quota"), by: "tenant default-quota"),
+            ).offered(on: .defaultQuota, by: "tenant default-quota"),
             Route(.get, "tenants/{tenant}/members", "Who belongs to a tenant", .viewer, query: .paging, use: members)
                 .offered(on: .team(":team"), by: "tenant members"),
             Route(.put, "tenants/{tenant}/members/{account}", "Give somebody a role", .admin, use: setRole).offered(
