@@ -73,7 +73,11 @@ public struct MyelinClient: Sendable {
     }
 
     /// For a service that watches the cluster anyway. From then on the client relies on it to learn of brokers.
-    package func use(brokers: [NodeID: NetworkAddress]) async { await cluster.use(brokers: brokers) }
+    ///
+    /// - Parameter answering: A broker that has just answered. The client asks it for metadata.
+    package func use(brokers: [NodeID: NetworkAddress], answering: NodeID) async {
+        await cluster.use(brokers: brokers, answering: answering)
+    }
 
     /// Closes the connections. Close producers and consumers first.
     public func close() async { await cluster.close() }

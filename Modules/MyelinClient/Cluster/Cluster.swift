@@ -133,9 +133,13 @@ actor Cluster {
         return try await session(at: address, lane)
     }
 
+    private var knownAddresses: [NetworkAddress] {
+        bootstrap + brokers.keys.sorted().compactMap { brokers[$0] }.filter { !bootstrap.contains($0) }
+    }
+
     /// A session with any reachable broker. Tries the bootstrap addresses and the discovered brokers in turn.
     func anySession(_ lane: Lane = .control) async throws(ClientError) -> BrokerSession {
-        let known = bootstrap + brokers.keys.sorted().compactMap { brokers[$0] }.filter { !bootstrap.contains($0) }
+        let known = knownAddresses
         var last = ClientError(.invalidArgument, "the bootstrap list is empty")
         for step in known.indices {
             do throws(ClientError) {
@@ -214,8 +218,10 @@ actor Cluster {
     }
 
     /// Replaces the known brokers, and ends the client's own watch, since the caller keeps one.
-    func use(brokers: [NodeID: NetworkAddress]) {
+    func use(brokers: [NodeID: NetworkAddress], answering: NodeID) {
         self.brokers = brokers
+        // The session with a broker that hangs stays usable, so nothing else would turn the client away from it.
+        nextBootstrap = brokers[answering].flatMap(knownAddresses.firstIndex) ?? nextBootstrap
         isToldBrokers = true
         brokerWatch?.cancel()
     }

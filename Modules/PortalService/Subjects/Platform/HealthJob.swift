@@ -41,7 +41,7 @@ private struct HealthWatch {
             (monitor.health, monitor.writeObstacle) = (health, "none of its brokers answers")
             return
         }
-        await environment.client.use(brokers: info.rpcAddresses)
+        await environment.client.use(brokers: info.rpcAddresses, answering: info.answeringNodeID)
         // If one of the further calls fails, the next look finds out why. Until then the broad facts have to do.
         monitor.writeObstacle = try? await writeObstacle(info)
         if info.silence != nil {
