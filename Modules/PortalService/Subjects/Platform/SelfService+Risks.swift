@@ -30,7 +30,9 @@ extension SelfService {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         var found = try await environment.surveys.use.latest { try await useOfTopics(in: environment.name) }
-        found?.value.sort { ($0.weight(order), $1.topic) > ($1.weight(order), $0.topic) }
+        found?.value.sort {
+            ($0.weight(order), $0.weight(.traffic), $1.topic) > ($1.weight(order), $1.weight(.traffic), $0.topic)
+        }
         return found
     }
 

@@ -28,7 +28,8 @@ extension PortalPages {
         var filterValues = FormValues("")
         filterValues["environment"] = visit.values["environment"]
         let list = ListView(
-            ListQuery(.auditLog, filterValues), columns: [.text("Time"), .text("Who"), .text("What"), .text("About")],
+            ListQuery(.auditLog, filterValues),
+            columns: [.text("Time (UTC)"), .text("Who"), .text("What"), .text("About")],
             rows: page.items.map { $0.row(visit) }, filters: filters,
             empty: page.next == nil ? "No record fits." : "No record fits so far. There are older ones.")
         let older = page.next.map { next in
@@ -59,11 +60,11 @@ extension AuditRecordView {
     fileprivate func row(_ visit: Visit) -> [TableView.Cell] {
         // The link names the account, so that it leaves out other accounts that had the address.
         let own = PagePath.auditLog.inEnvironment(of: visit).with("user", accountID ?? user)
-        let account = accountCreatedAt.map { "account of \(TimeText($0.timestamp).exact)" }
+        let account = accountCreatedAt.map { "account made \($0.text.dropLast().replacing("T", with: " "))" }
         let origin = [account, host.isEmpty ? nil : "from \(host)"].compactMap(\.self).joined(separator: ", ")
         let repeats = count > 1 ? [Tag("\(count) times")] : []
         return [
-            .init(String(time.text.dropFirst(11).prefix(8)) + " UTC", note: Words.date(time.timestamp)),
+            .init(String(time.text.dropFirst(11).prefix(8)), note: String(time.text.prefix(10))),
             .init(
                 user.isEmpty ? "unknown" : user, note: origin, href: user.isEmpty ? nil : own,
                 tags: isFormerAccount ? [Tag("deleted account")] : []),

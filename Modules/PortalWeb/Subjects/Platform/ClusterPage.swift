@@ -29,10 +29,10 @@ extension ClusterView {
             : underReplicatedCount > 0 ? "\(underReplicatedCount) under-replicated" : "all in sync"
         return Tiles([
             Fact(
-                fact: "Cluster \(health.environment)", figure: health.state.rawValue.capitalizedWord,
-                meaning: "seen so since \(TimeText(health.since.timestamp).exact)", isWarning: health.state != .healthy),
+                fact: "Cluster \(health.environment)", figure: health.state.rawValue,
+                meaning: "first seen so \(TimeText(health.since.timestamp).ago)", isWarning: health.state != .healthy),
             Fact(
-                fact: "Brokers", figure: "\(upCount) of \(brokers.count)", meaning: "answer",
+                fact: "Brokers", figure: "\(upCount) of \(brokers.count)", meaning: "up and answering",
                 isWarning: upCount < brokers.count),
             Fact(
                 fact: "Partitions", figure: Words.grouped(Int64(partitionCount)),
@@ -45,18 +45,10 @@ extension ClusterView {
 
     fileprivate var findingsPanel: Panel {
         guard let findings, let examinedAt else { return Panel("Findings", text: "The doctor is still looking.", []) }
-        let rows = findings.map { finding -> [Cell] in
-            let tone: Tone = finding.severity == "info" ? .neutral : finding.severity == "warning" ? .warning : .bad
-            return [
-                Cell(finding.subject.capitalizedWord, tags: [Tag(finding.severity, tone)]),
-                Cell(Words.sentence(finding.summary), note: finding.remedy),
-                Cell(finding.command, isCode: true, isCopyable: !finding.command.isEmpty),
-            ]
-        }
         let when = TimeText(examinedAt.timestamp).ago
         return Panel(
             "Findings", text: findings.isEmpty ? "The doctor found nothing \(when)." : "What the doctor found \(when).",
-            [TableView(columns: [.text("About"), .text("Finding and remedy"), .text("Command")], rows: rows)])
+            [findings.isEmpty ? nil : FindingList(findings)])
     }
 
     fileprivate var brokersPanel: Panel {
@@ -103,8 +95,4 @@ extension BrokerView.State {
         case .silent: Tag("no answer", .bad)
         }
     }
-}
-
-extension String {
-    fileprivate var capitalizedWord: String { prefix(1).uppercased() + dropFirst() }
 }

@@ -7,6 +7,8 @@ extension Subject {
     static let platform = Subject(
         routes: \.platformRoutes,
         pages: { $0.clusterPages + $0.riskPages + $0.quotaPages + $0.policyPages + $0.driftPages + $0.auditPages },
+        contents: [FindingList.self],
+        styles: [PackageResources.platform_css],
         jobs: [.healthNotices])
 }
 
