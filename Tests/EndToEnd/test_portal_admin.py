@@ -4,6 +4,7 @@
 import json
 import os
 import re
+import time
 
 import pytest
 import requests
@@ -91,6 +92,8 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     orders, clicks = shop.topic("orders"), shop.topic("clicks", partitions=3)
     answered(shop.account.post(f"topics/{orders}/schemas/value/versions", {"schema": '"string"'}), 201)
     portal.node.myelin("topic", "create", "legacy")
+    plan = {"name": "basic", "rates": [{"meter": "bytesIn", "tiers": [{"from": 0, "price": "1000"}]}]}
+    answered(admin.call("PUT", f"prices/{time.strftime('%Y-%m', time.gmtime())}", {"plans": [plan]}))
     assert admin.call("PUT", "policies/small", {"topics": f"{shop.name}.*", "rules": {"partitions": "1..2"}}).ok
     checkout, daily = shop.application("checkout"), reports.application("daily")
     shop.grant(daily, orders)
@@ -108,7 +111,8 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     until(lambda: [(one["topic"], one["readerCount"], one["readingTenantCount"])
                    for one in items(admin, "important-topics", limit=1)] == [(orders, 2, 1)])
     until(lambda: [one["topic"] for one in items(admin, "important-topics", by="traffic", limit=1)] == [clicks])
-    assert tool(portal, "ranking", "--by", "traffic")["topics"][0]["topic"] == clicks
+    until(lambda: [one["cost"] > 100 for one in items(admin, "important-topics", by="cost", limit=2)] == [True, False])
+    assert tool(portal, "ranking", "--by", "cost")["topics"][0]["topic"] == clicks
 
     browser.visit("admin/risks")
     browser.wait_for("#risks", "Partition")
