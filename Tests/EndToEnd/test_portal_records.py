@@ -170,7 +170,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     team = Team(portal, classification="personal", maskedFields=["customer.email", "mail"])
     team.register(ORDER)
     send(team, order(1, secret), key=secret, headers={"mail": secret, "user": json.dumps({"mail": secret})})
-    send(team, order(2, secret, city="Oslo"), key="Oslo")
+    send(team, order(2, secret, city="Oslo"), key="order-2")
     for value in (order(3, secret), f"mail to {secret}", b"\xff" + secret.encode()):
         assert team.produce(value, headers={"raw": b"\xff" + secret.encode()}) is None
     pages, records = Pages(portal.address, team.account), f"topics/{team.topic}/records"
@@ -183,7 +183,7 @@ def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     for name, text in (("key", "{}"), ("contains", "{}"), ("field", "customer.email={}"), ("header", "mail={}")):
         right, wrong, dots = (list(parts(team, **{name: text.format(guess)})) for guess in (secret, "other@secret.example", "•••"))
         assert right == wrong == dots and not right[0]["items"]
-    assert numbers(team, key="Oslo") == numbers(team, contains="oslo") == [2]
+    assert numbers(team, key="order-2") == numbers(team, contains="oslo") == [2]
 
     def searches():
         return [entry for entry in map(json.dumps, portal.audit("--action", "SearchRecords")) if team.topic in entry]

@@ -58,6 +58,17 @@ struct FieldMaskTests {
                 == ["order-7", #""order-7""#, "•••", #""•••""#])
     }
 
+    @Test("a key that is a word with a number is shown if the masked fields hold something else")
+    func numberedKeys() {
+        let mask = FieldMask(["name", "email", "card"])
+        let value = FieldMask.Content.decoded(["name": "Ann", "email": "lee7@example.com", "card": "41 11"])
+        let keys = ["order-7", "ann-7", "Lee_7", "card:4111", "order-7a"]
+        #expect(
+            keys.map { mask.showing(key: .undecoded(Array($0.utf8)), value: value).key }
+                == ["order-7", "•••", "•••", "•••", "•••"])
+        #expect(mask.showing(key: .undecoded(Array("order-7".utf8)), value: nil).key == "•••")
+    }
+
     @Test("a field of a schema is hidden with the field around it")
     func schemaFields() {
         let fields = [["customer"], ["customer", "email"], ["email"], ["card", "number"]]

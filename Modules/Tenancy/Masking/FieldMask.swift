@@ -79,15 +79,27 @@ package struct FieldMask: Sendable {
         /// Numbers are common keys. As a whole value, a number could be the content of any field.
         var showsBareNumbers = false
 
-        /// A key that only repeats a visible field of the value reveals nothing.
         mutating func text(ofKey key: Content) -> String {
             switch key {
-            case .decoded(.string(let text), _) where shown.contains(text): return JSONValue.string(text).text
+            case .decoded(.string(let text), _) where isHarmless(key: text): return JSONValue.string(text).text
             case .undecoded(let bytes):
-                if let text = String(validating: bytes, as: UTF8.self), shown.contains(text) { return text }
+                if let text = String(validating: bytes, as: UTF8.self), isHarmless(key: text) { return text }
             case .decoded: break
             }
             return text(of: key)
+        }
+
+        /// Whether a key repeats a visible field of the value, or is a word with a number, as `order-4711` is, while the
+        /// value's masked fields hold something else.
+        private func isHarmless(key: String) -> Bool {
+            if shown.contains(key) { return true }
+            let word = key.prefix(while: \.isLetter).lowercased()
+            let number = String(key.drop(while: \.isLetter).drop(while: "-_:/".contains))
+            guard !hidden.isEmpty, !word.isEmpty, !number.isEmpty, number.allSatisfy(\.isNumber) else { return false }
+            return !hidden.contains { text in
+                let folded = text.lowercased().filter { $0.isLetter || $0.isNumber }
+                return folded == word || folded == number || folded.contains(word + number)
+            }
         }
 
         mutating func text(of content: Content) -> String {

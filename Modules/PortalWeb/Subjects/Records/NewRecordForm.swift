@@ -15,7 +15,7 @@ extension PortalPages {
         for (part, schema) in schemas {
             values[part.rawValue] = part == .key ? schema.example.text : schema.example.indentedText
         }
-        return topicPage(.records, of: view, visit, form(for: view.topic, schemas, values, visit))
+        return recordPage("Test record", of: view, visit, form(for: view.topic, schemas, values, visit))
     }
 
     func sendRecord(_ visit: Visit) async throws -> PageAnswer {
@@ -28,7 +28,7 @@ extension PortalPages {
         let sent = try await service.send(new, to: topic.name, in: topic.environment, by: visit.account)
         guard view.showsRecords else {
             let sentence = "Your record was stored at offset \(sent.offset) of partition \(sent.partition)."
-            return topicPage(.records, of: view, visit, Callout(sentence, .good))
+            return recordPage("Test record", of: view, visit, Callout(sentence, .good))
         }
         let record = PagePath.record(of: topic.name, "\(sent.partition)", "\(sent.offset)")
         return .seeOther(href(record, in: topic.environment).with("sent", 1))

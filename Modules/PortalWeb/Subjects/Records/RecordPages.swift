@@ -28,6 +28,9 @@ extension PortalPages {
             let found = try await service.records(
                 of: topic.name, in: topic.environment, matching: query, for: visit.account, from: visit.host)
             content.scan = search.scan(query, found, table: table(of: found.records, in: topic))
+            if query.key != nil, found.records.isEmpty, !topic.maskedFields.isEmpty {
+                content.scan?.status += " A key that is shown as ••• is never found."
+            }
             let download = search.keepingConditions(href(.recordDownload(of: topic.name), in: topic.environment))
             content.tools = [search.liveSwitch, PageLink("Download", download)]
             if found.records.contains(where: { $0.deadLetter != nil }) {
@@ -76,12 +79,23 @@ extension PortalPages {
                 : Callout(
                     "Your record was stored at \(place).", .good,
                     link: PageLink("Send another", href(.newRecord(in: topic.name), in: topic.environment)))
-            return topicPage(.records, of: view, visit, Stack([intro, table]))
+            return recordPage("Offset \(offset)", of: view, visit, Stack([intro, table]))
         } catch TenancyRefusal.notFound("record", _) {
             let causes = "Retention or compaction has removed it, or no committed record has had this offset."
-            return topicPage(
-                .records, of: view, visit, Callout("There is no record at \(place). \(causes)", .warning, link: link))
+            return recordPage(
+                "Offset \(offset)", of: view, visit,
+                Callout("There is no record at \(place). \(causes)", .warning, link: link))
         }
+    }
+
+    /// A page below the tab of records.
+    ///
+    /// - Parameter name: Its last breadcrumb.
+    func recordPage(_ name: String, of view: TopicView, _ visit: Visit, _ content: any PageContent) -> PageAnswer {
+        let answer = topicPage(.records, of: view, visit, content)
+        guard case .page(var page) = answer else { return answer }
+        page.tab = name
+        return .page(page)
     }
 
     private func download(_ request: Request, _ context: PortalContext) async throws -> Response {
