@@ -40,7 +40,7 @@ class Company:
         answered(self.shop.account.call("PUT", f"topics/{self.topic}/objectives", {"completeness": {"percent": "99"}}))
         self.writer, self.reader = self.shop.application("till"), self.reports.application("daily")
         self.shop.grant(self.reader, self.topic)
-        orders = [{"key": f"order-{number}", "value": json.dumps({"id": number, "email": SECRET, "note": 400 * "x"})} for number in range(200)]
+        orders = [{"key": str(number), "value": json.dumps({"id": number, "email": SECRET, "note": 400 * "x"})} for number in range(200)]
         assert not self.writer.write(self.topic, orders)
         self.reader.read(self.topic, 200, "daily")
         until(lambda: self.shop.get(f"topics/{self.topic}/completeness")["verdict"] == "complete")
@@ -137,7 +137,7 @@ def test_an_agent_checks_a_schema_before_it_is_registered(company):
 
 def test_a_masked_value_reaches_no_agent(company):
     shop = company.shop.account
-    (record,) = ask(shop, "find_records", topic=company.topic, key="order-47")["items"]
+    (record,) = ask(shop, "find_records", topic=company.topic, key="47")["items"]
     assert "47" in json.dumps(record["value"]) and SECRET not in json.dumps(record)
     assert ask(shop, "find_records", topic=company.topic, contains=SECRET)["items"] == []
 
@@ -197,6 +197,8 @@ def test_the_transport_refuses_what_the_specification_says(portal):
     assert send("tools/call", params={"name": "whoami"}, **{"mcp-name": "=?base64?d2hvYW1p?="}).status_code == 200
     assert error(send("tools/call", params={"name": "nothing"}, **{"mcp-name": "nothing"})) == (400, -32602)
     assert error(send("prompts/list")) == (404, -32601)
+    earlier = {"jsonrpc": "2.0", "id": 7, "method": "tools/call", "params": {"name": "nothing"}}
+    assert error(account.session.post(account.mcp_url, json=earlier)) == (200, -32602)
     assert error(account.session.post(account.mcp_url, data="{")) == (400, -32700)
     assert error(account.session.post(account.mcp_url, json=[])) == (400, -32600)
     assert send(origin="https://example.com").status_code == 403
@@ -276,7 +278,7 @@ def test_finance_sees_the_value_and_no_data(company, browser):
     assert "Cost by day" in browser.text() and "Change the budget" not in browser.text()
     for page in (f"topics/{company.topic}/records", "admin/prices", f"teams/{company.shop.name}/correction"):
         browser.visit(page)
-        assert "order-" not in browser.text() and not browser.run("!!document.querySelector('main form[method=post]')"), page
+        assert "xxxx" not in browser.text() and not browser.run("!!document.querySelector('main form[method=post]')"), page
 
     token = company.finance.session.headers["authorization"].split()[1]
     shown = company.portal.node.myelin("statement", "outlook", "--portal", company.portal.address, environment={"MYELIN_TOKEN": token})

@@ -331,9 +331,6 @@ FORMS_WITHOUT_ROUTE = {
     "/sign-out": "A session belongs to a browser. Programs revoke their token.",
 }
 COMMANDS_WITHOUT_ROUTE = {
-    "plan": "It compares files with the answers of many routes.",
-    "apply": "It calls the routes of what the files declare.",
-    "export": "It writes the answers of many routes as a file.",
     "portal recover": "It is for the day when no account can sign in, so it writes to the cluster.",
 }
 
@@ -349,6 +346,8 @@ def commands_of(command, names=()):
         yield " ".join(names), "portal" in options
     for subcommand in command.get("subcommands", []):
         yield from commands_of(subcommand, (*names, subcommand["commandName"]))
+        if subcommand["commandName"] == command.get("defaultSubcommand"):
+            yield " ".join(names), False
 
 
 def test_pages_api_and_tool_offer_the_same_operations(portal):
@@ -368,9 +367,9 @@ def test_pages_api_and_tool_offer_the_same_operations(portal):
             named_commands |= set(own["commands"])
             gaps.append("gap" in own)
     forms = {page for kind, page in pages if kind == "POST"} - named_forms
-    wrong += [f"the form {form} has either a route or a reason" for form in forms ^ FORMS_WITHOUT_ROUTE.keys()]
+    wrong += [f"the form {form} needs either a route or a reason" for form in forms ^ FORMS_WITHOUT_ROUTE.keys()]
     others = {name for name, is_for_portal in commands.items() if is_for_portal} - named_commands
-    wrong += [f"the command '{name}' has either a route or a reason" for name in others ^ COMMANDS_WITHOUT_ROUTE.keys()]
+    wrong += [f"the command '{name}' needs either a route or a reason" for name in others ^ COMMANDS_WITHOUT_ROUTE.keys()]
     assert not wrong, "\n".join(sorted(wrong))
     assert sum(gaps) <= len(gaps) / 6, "the exceptions are to stay few"
 

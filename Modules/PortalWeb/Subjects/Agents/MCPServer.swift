@@ -56,20 +56,21 @@ struct MCPServer: Sendable {
         RequestTrail.note { $0.isDryRun = true }
         let body = Array(buffer: try await request.body.collect(upTo: .max))
         var message: MCPMessage?
+        var hasShakenHands = false
         do throws(MCPError) {
             let read = try MCPMessage(body)
             message = read
             guard read.id != nil else { return Response(status: .accepted) }
             try read.check(request.headers)
+            hasShakenHands = read.version == nil
             let result = try await result(of: read, for: caller, context)
             let stamp: JSONValue = [
                 "resultType": "complete", "_meta": ["io.modelcontextprotocol/serverInfo": Self.info],
             ]
-            return Self.response(.ok, to: read, ["result": read.version == nil ? result : result.adding(stamp)])
+            return Self.response(.ok, to: read, ["result": hasShakenHands ? result : result.adding(stamp)])
         } catch {
             // Clients of earlier revisions take a 404 for a lost session, and read errors only from a 200.
-            let isEarlier = message != nil && message?.version == nil && error.status == .notFound
-            return Self.response(isEarlier ? .ok : error.status, to: message, ["error": error.document])
+            return Self.response(hasShakenHands ? .ok : error.status, to: message, ["error": error.document])
         }
     }
 
