@@ -58,17 +58,22 @@ package struct RecordSchemas: Sendable {
         return Decoded(value: value, format: entry.schema.format, synonyms: entry.synonyms)
     }
 
-    func missing(for part: RecordPart, of record: RecordSlices) -> Missing? {
-        guard let bytes = record[part],
-            let tag = Self.tag(leading: Self.header(of: part, among: record.headers) ?? bytes),
-            entries[tag] == nil, missCounts[part, default: 0] < Self.missCountMax
-        else { return nil }
-        return Missing(tag: tag, part: part)
+    /// Nil if the tag has been looked up, or is not worth it.
+    func missing(_ tag: SchemaTag, for part: RecordPart) -> Missing? {
+        entries[tag] == nil && missCounts[part, default: 0] < Self.missCountMax ? Missing(tag: tag, part: part) : nil
+    }
+
+    /// The schema that a key or a value names, in a header or in its first bytes.
+    static func tag(of part: RecordPart, _ bytes: SharedBytes?, headers: some Sequence<RecordHeader>) -> SchemaTag? {
+        bytes.flatMap { tag(leading: header(of: part, among: headers) ?? $0) }
     }
 
     private static func header(of part: RecordPart, among headers: some Sequence<RecordHeader>) -> SharedBytes? {
         var last: SharedBytes?
-        for header in headers where header.key == (part == .key ? keyHeader : valueHeader) { last = header.value }
+        // Both names begin with an underscore, which few others do.
+        for header in headers where !header.key.isEmpty && header.key[0] == UInt8(ascii: "_") {
+            if header.key == (part == .key ? keyHeader : valueHeader) { last = header.value }
+        }
         return last
     }
 

@@ -68,7 +68,13 @@ package struct RecordSieve: Sendable {
         guard batch.header.recordCount > 0 else { return true }
         try batch.verifyChecksum()
         guard let codec = batch.header.codec else { throw RecordsError.unknownCodec(batch.header.attributes) }
-        let records = try decompressor.decompress(batch.payload, codec: codec)
+        let owned = try decompressor.decompress(batch.payload, codec: codec)
+        // Slices without an owner need no reference counting. They stay valid because `owned` outlives this call, and
+        // only copies leave it.
+        defer { withExtendedLifetime(owned) {} }
+        let records = unsafe owned.withUnsafeBytes {
+            unsafe SharedBytes(base: $0.baseAddress, count: $0.count, owner: nil)
+        }
         var positions = try RecordSlices.positions(in: records)
         if isBackward { positions.reverse() }
         for (index, position) in positions.enumerated() {
@@ -90,14 +96,20 @@ package struct RecordSieve: Sendable {
     /// - Parameter missing: Set if a schema is needed to decide, or to show the record.
     private func matches(_ record: RecordSlices, missing: inout RecordSchemas.Missing?) -> Bool {
         let matches = filter.matches(headers: record.headers) { part in
-            missing = missing ?? schemas.missing(for: part, of: record)
+            guard let tag = RecordSchemas.tag(of: part, record[part], headers: record.headers) else {
+                return record[part]
+            }
+            missing = missing ?? schemas.missing(tag, for: part)
             let decoded = schemas.decoded(part, record[part], headers: record.headers)
             return decoded.map { SharedBytes($0.value.text) } ?? record[part]
         }
-        if matches {
-            missing = schemas.missing(for: .value, of: record) ?? schemas.missing(for: .key, of: record)
+        guard matches else { return false }
+        for part in RecordPart.allCases where missing == nil {
+            missing = RecordSchemas.tag(of: part, record[part], headers: record.headers).flatMap {
+                schemas.missing($0, for: part)
+            }
         }
-        return matches
+        return true
     }
 
     /// Takes an offset, and all that the scan meets before it, out of the rest.

@@ -165,6 +165,21 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     producer.abort_transaction(30)
 
 
+def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal):
+    """Many small records come last, so the scan backward guesses far too many of the large ones for its next step."""
+    team = Team(portal, settings={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
+    producer = Producer(team.key["clientConfig"] | {"linger.ms": 50})
+    values = [*((f"large-{number}", 500_000) for number in range(24)), *((f"small-{number}", 1) for number in range(300))]
+    for key, size in [("first", 1), *(("again", 1) for _ in range(100)), *values]:
+        producer.produce(team.topic, size * "x", key)
+    assert producer.flush(60) == 0
+    assert eventually(lambda: team.produce("x", key="last") or len(found(team, key="again")) == 1, seconds=60)
+    for order in ("newest", "oldest"):
+        assert [item["offset"] for item in found(team, key="first", order=order)] == [0]
+        assert sorted(item["offset"] for item in found(team, contains="large-", order=order)) == list(range(101, 125))
+    assert found(team, offset=1)[0]["offset"] == 100
+
+
 def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
     secret = "planted@secret.example"
     team = Team(portal, classification="personal", maskedFields=["customer.email", "mail"])

@@ -357,7 +357,7 @@ def test_a_schema_is_added_and_changed_in_the_form(portal, browse):
     browser.click("=Change the rules")
     browser.run("document.querySelector('#level').value = 'FULL'")
     browser.click("=Save")
-    assert "each other’s events" in browser.text("#rules")
+    assert "each other’s records" in browser.text("#rules")
     assert not browser.errors
 
 
@@ -365,6 +365,7 @@ def test_the_form_checks_without_scripts(portal, browse):
     team = Team(portal)
     team.register(record(ID))
     browser = browse(team, scripts=False)
+    browser.click("=Schema")
     browser.click("=Propose a change")
     browser.click("=Check")
     assert "This is version 1" in browser.text("#verdict")

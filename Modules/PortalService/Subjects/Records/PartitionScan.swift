@@ -99,5 +99,5 @@ struct PartitionScan: Sendable {
 }
 
 extension Range<Offset> {
-    var length: Int64 { upperBound.rawValue - lowerBound.rawValue }
+    var length: Int64 { upperBound.distance(from: lowerBound) }
 }

@@ -10,8 +10,11 @@ internal import Tenancy
 /// time, so the records come in the order of their timestamps, and those of one partition in the order of their offsets.
 struct RecordScan {
     /// How long the scan waits for one answer of the cluster.
-    static let callMilliseconds: Int64 = 3_000
+    static let callMilliseconds: Int64 = 5_000
     private static let durationMax = Duration.seconds(2)
+    /// A scan that has fetched less than this may take `callMilliseconds` longer, so that a slow moment does not cut
+    /// the first page short.
+    private static let fetchedByteCountMin = 1 << 20
     private static let fetchedByteCountMax = 1 << 30
     /// The bound of the records that were found, whether they are in the answer or still wait for their turn.
     private static let hitByteCountMax = 16 << 20
@@ -42,7 +45,10 @@ struct RecordScan {
     }
 
     private mutating func find() async throws -> FoundRecords {
-        let bounds = try await ScanBounds(of: topic.name, query, client: registry.environment.client)
+        let bounds = try await registry.environment.within(.milliseconds(Self.callMilliseconds)) {
+            [topic, query, registry] in
+            try await ScanBounds(of: topic.name, query, client: registry.environment.client)
+        }
         warnings = bounds.warnings
         partitions = bounds.ranges.map {
             PartitionScan($0.partition, $0.offsets, isBackward: query.isNewestFirst, count: query.count)
@@ -67,8 +73,9 @@ struct RecordScan {
 
     /// At its limits the scan only takes what it has found already. It always makes one step, so that `next` moves on.
     private func nextPartition() -> Int? {
+        let grace = Duration.milliseconds(fetchedByteCount < Self.fetchedByteCountMin ? Self.callMilliseconds : 0)
         let isSpent =
-            fetchedByteCount > 0 && .now > deadline || fetchedByteCount > Self.fetchedByteCountMax
+            fetchedByteCount > 0 && .now > deadline + grace || fetchedByteCount > Self.fetchedByteCountMax
             || hitByteCount > Self.hitByteCountMax || Task.isCancelled
         var best: (index: Int, rank: Int64)?
         for (index, scan) in partitions.enumerated() where !scan.hits.isEmpty || !isSpent && !scan.rest.isEmpty {
@@ -118,7 +125,9 @@ struct RecordScan {
 
     private mutating func lookUp(_ missing: RecordSchemas.Missing) async {
         do {
-            let schema = try await registry.environment.askRegistry(until: deadline + .seconds(2)) {
+            let schema = try await registry.environment.askRegistry(
+                until: deadline + .milliseconds(Self.callMilliseconds)
+            ) {
                 [registry, topic] in
                 try await registry.knownSchema(missing.tag, in: topic.name)
             }

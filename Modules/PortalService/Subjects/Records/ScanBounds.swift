@@ -6,7 +6,7 @@ internal import RecordSearch
 internal import Tenancy
 
 /// The offsets that a query covers in each partition.
-struct ScanBounds {
+struct ScanBounds: Sendable {
     /// Keeps a position, which has an offset for each partition, short enough for an address.
     private static let partitionCountMax = 1_000
     /// Producers set the timestamps, so a record of a period may lie behind the first record that is later than it.

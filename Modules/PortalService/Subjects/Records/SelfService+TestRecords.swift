@@ -47,8 +47,7 @@ extension SelfService {
     package func writingSchemas(of topic: OwnedTopic, for account: Account) async throws -> [RecordPart: WritingSchema]
     {
         let registry = try registry(of: topic, for: account)
-        try registry.environment.requireAnswers()
-        return try await registry.environment.askRegistry {
+        return try await registry.environment.askRegistry(until: .now + .milliseconds(RecordScan.callMilliseconds)) {
             var schemas: [RecordPart: WritingSchema] = [:]
             guard try await registry.environment.hasRegistry() else { return schemas }
             for part in RecordPart.allCases {

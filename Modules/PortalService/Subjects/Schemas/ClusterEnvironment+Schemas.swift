@@ -20,16 +20,10 @@ extension ClusterEnvironment {
         until deadline: ContinuousClock.Instant = .now + registryTimeout,
         _ ask: @escaping @Sendable () async throws -> Answer
     ) async throws -> Answer {
-        try await withThrowingTaskGroup(of: Answer.self) { group in
-            let late = ClusterTrouble.unable(environment: name, because: "its schema registry does not answer")
-            group.addTask(operation: ask)
-            group.addTask {
-                try await Task.sleep(until: deadline)
-                throw late
-            }
-            defer { group.cancelAll() }
-            guard let answer = try await group.next() else { throw late }
-            return answer
+        try requireAnswers()
+        return try await firstToEnd(ask) {
+            try await Task.sleep(until: deadline)
+            throw ClusterTrouble.unable(environment: name, because: "its schema registry does not answer")
         }
     }
 

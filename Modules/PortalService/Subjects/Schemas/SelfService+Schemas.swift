@@ -26,13 +26,14 @@ extension SelfService {
         return (try? await registry.environment.askRegistry { try await registry.unmatchedMasks(of: topic) }) ?? []
     }
 
-    /// The topic's row, if the account may change its schemas.
+    /// The topic's row, if the account may change its schemas and its cluster answers.
     package func topicForSchemaChange(_ name: String, in environment: String?, by account: Account) async throws
         -> OwnedTopic
     {
         let environment = try self.environment(environment).name
         let topic = try await store.read { try $0.ownedTopic(name, in: environment, for: account, as: .developer) }
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
+        try self.environment(environment).requireAnswers()
         return topic
     }
 }

@@ -33,6 +33,7 @@ package struct VisibleRegistry: Sendable {
     package func subject(_ part: RecordPart, of topic: String, recent count: Int) async throws -> TopicSubject {
         let name = part.subject(of: topic)
         try await requireVisible(name)
+        try environment.requireAnswers()
         let numbers = try await client.versionNumbers(of: name)
         var recent: [SchemaVersion] = []
         for number in numbers.suffix(count).reversed() { recent.append(try await version(VersionKey(name, number))) }
