@@ -52,6 +52,7 @@ extension SelfService {
     ) async throws -> [IdleThing] {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account, only: tenant) }
+        try await environment.probeIfSilent()
         let (watched, contacts) = try await environment.usage.read { (try $0.watchedTime(), try $0.contacts(of: .all)) }
         guard let watched else { return [] }
         let census = Census(

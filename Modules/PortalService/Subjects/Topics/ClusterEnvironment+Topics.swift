@@ -73,6 +73,11 @@ extension TopicViolation {
 // MARK: Reading
 
 extension ClusterEnvironment {
+    /// Like `requireAnswers`, but gives a cluster that has just come back a moment to show it.
+    func probeIfSilent() async throws {
+        if !health.answers { try await within(.seconds(2)) { _ = try await admin.clusterInfo() } }
+    }
+
     /// - Parameter readers: Whether to fetch the lag of the topic's consumer groups too.
     package func topic(_ name: String, readers: Bool) async throws -> LiveTopic {
         async let lags = readers ? admin.groupLag(topics: [name]) : []

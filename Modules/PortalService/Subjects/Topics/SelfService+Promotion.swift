@@ -49,7 +49,7 @@ extension SelfService {
             }
             throw TenancyRefusal.invalid(field: "to", "has to name another environment", validValue: other.name)
         }
-        try target.requireAnswers()
+        try await target.probeIfSilent()
         try await lookAgain(at: name, in: target)
         let present = try await isCatalogued(name, in: target) ? liveRow(name, in: target, for: account) : nil
         guard present.map({ $0.tenant == source.tenant }) ?? name.hasPrefix("\(source.tenant).") else {
@@ -107,7 +107,7 @@ extension SelfService {
         guard topic.state == .ready else {
             throw TenancyRefusal.conflict("topic '\(name)' is being changed in '\(environment.name)'")
         }
-        try environment.requireAnswers()
+        try await environment.probeIfSilent()
         return topic.with(try await environment.topic(name, readers: false))
     }
 

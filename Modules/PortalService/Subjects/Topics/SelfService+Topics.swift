@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import Primitives
 package import Tenancy
 internal import WireProtocol
@@ -55,7 +56,10 @@ extension SelfService {
         var live: LiveTopic?
         do {
             try environment.requireAnswers()
-            live = try await environment.topic(name, readers: readers && view.role != nil)
+            let patience = Duration.seconds(environment.health.state == .healthy ? 15 : 2)
+            live = try await environment.within(patience) { [readers = readers && view.role != nil] in
+                try await environment.topic(name, readers: readers)
+            }
         } catch {
             guard (error as? RPCError)?.code == .notFound else { return view }
         }
@@ -80,6 +84,7 @@ extension SelfService {
         _ plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> TopicOutcome {
         let environment = try self.environment(environment)
+        try await environment.probeIfSilent()
         try await claimName(of: tenant, in: environment, by: account)
         let planned = try await planned(plan, of: tenant, in: environment, by: account)
         let violations = try await environment.violations(of: planned)
@@ -106,6 +111,7 @@ extension SelfService {
         of plan: TopicPlan, of tenant: String, in environment: String? = nil, by account: Account
     ) async throws -> [TopicViolation] {
         let environment = try self.environment(environment)
+        try await environment.probeIfSilent()
         do {
             return try await environment.violations(
                 of: try await planned(plan, of: tenant, in: environment, by: account))
@@ -137,6 +143,7 @@ extension SelfService {
         let environment = try self.environment(environment)
         var complete = edit
         if edit.partitionCount != nil || !edit.settings.isEmpty {
+            try await environment.probeIfSilent()
             try await lookAgain(at: name, in: environment)
             let topic = try await store.read {
                 let topic = try $0.ownedTopic(name, in: environment.name, for: account, as: .developer)

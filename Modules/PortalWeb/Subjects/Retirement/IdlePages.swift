@@ -27,6 +27,7 @@ struct IdleView: PageContent {
     let idle: [Item]
     let omittedCount: Int?
     let retirements: [Item]
+    var warnings: [String] = []
 }
 
 // Things that no client uses, and the retirement of topics.
@@ -93,7 +94,13 @@ extension PortalPages {
         }
 
         var idle: [IdleView.Item] = []
-        for place in service.environments.map(\.name) {
+        var warnings: [String] = []
+        for environment in service.environments {
+            let place = environment.name
+            guard environment.health.answers else {
+                warnings.append("The cluster \(place) does not answer, so its idle things are missing.")
+                continue
+            }
             let things = try await service.idleThings(of: team, in: place, forSeconds: dayCount * 86_400, for: account)
             for thing in things where thing.step == nil {
                 var item = IdleView.Item(
@@ -130,7 +137,7 @@ extension PortalPages {
             },
             idle: Array(idle.prefix(TableView.rowCountMax)),
             omittedCount: idle.count > TableView.rowCountMax ? idle.count - TableView.rowCountMax : nil,
-            retirements: retirements)
+            retirements: retirements, warnings: warnings)
         return .page(PageView(view.heading, at: .topics, view))
     }
 

@@ -17,6 +17,6 @@ extension IdleView {
             ]),
         IdleView(
             heading: "Idle things of your teams", period: "30 days", steps: "The team is told first.", links: [],
-            idle: [], omittedCount: nil, retirements: []),
+            idle: [], omittedCount: nil, retirements: [], warnings: ["The cluster test does not answer."]),
     ]
 }

@@ -64,12 +64,11 @@ extension PortalPages {
             Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
             view.live?.retentionFact, cost?.fact,
         ]
-        let wide = Stack([trafficPanel(hours), programs])
-        let narrow = await Stack([glimpse, cost?.panel])
+        let columns = await Stack([Stack([trafficPanel(hours), cost?.panel]), glimpse], as: .two)
         let parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
-            Tiles(facts.compactMap(\.self)), Stack([wide, narrow], as: .two), await lineage,
+            Tiles(facts.compactMap(\.self)), columns, await lineage, programs,
         ]
         return topicPage(.overview, of: view, visit, Stack(parts))
     }
@@ -98,13 +97,18 @@ extension PortalPages {
         let topic = view.topic
         async let schemas = schemaPanel(of: view, for: account)
         guard view.showsRecords else { return await TopicGlimpse(schemas: schemas) }
-        let records = try? await service.records(
-            of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
+        // The leader of an impaired partition may keep the page waiting.
+        let isImpaired = (try? service.environment(topic.environment).health.impairment(of: topic.name)) != nil
+        let records =
+            isImpaired
+            ? nil
+            : try? await service.records(
+                of: topic.name, in: topic.environment, for: account, atMost: Self.latestRecordCount)
         return await TopicGlimpse(
             schemas: schemas,
             records: (records ?? []).map {
                 .init(at: TimeText($0.timestamp), key: $0.key, text: String(($0.value ?? "deleted").prefix(500)))
-            }, noRecords: records == nil ? "They cannot be read now." : "There are none yet.",
+            }, noRecords: records == nil ? "They are left out while the cluster has trouble." : "There are none yet.",
             recordsHref: href(TopicTab.records.path(of: topic.name), in: topic.environment))
     }
 
