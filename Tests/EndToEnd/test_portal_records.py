@@ -33,7 +33,9 @@ def order(number, email="ann@example.com", city="Rome"):
 
 @pytest.fixture(scope="module")
 def portal():
-    portal = Portal(**{"myelin.audit.enable": "true", "group.initial.rebalance.delay.ms": 0, "myelin.usage.interval.ms": 200})
+    portal = Portal(**{
+        "myelin.audit.enable": "true", "group.initial.rebalance.delay.ms": 0, "myelin.usage.interval.ms": 200,
+        "log.cleaner.backoff.ms": 200})
     yield portal
     assert portal.node.process.poll() is None, "the portal died:\n" + "".join(portal.node.errors[-30:])
     portal.close()
@@ -165,19 +167,22 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     producer.abort_transaction(30)
 
 
-def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal):
+def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, browse):
     """Many small records come last, so the scan backward guesses far too many of the large ones for its next step."""
     team = Team(portal, settings={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
     producer = Producer(team.key["clientConfig"] | {"linger.ms": 50})
-    values = [*((f"large-{number}", 500_000) for number in range(24)), *((f"small-{number}", 1) for number in range(300))]
+    values = [*((f"large-{number}", 500_000) for number in range(36)), *((f"small-{number}", 1) for number in range(300))]
     for key, size in [("first", 1), *(("again", 1) for _ in range(100)), *values]:
-        producer.produce(team.topic, size * "x", key)
+        producer.produce(team.topic, size * "x", key, headers={key.partition("-")[0]: ""})
     assert producer.flush(60) == 0
     assert eventually(lambda: team.produce("x", key="last") or len(found(team, key="again")) == 1, seconds=60)
-    for order in ("newest", "oldest"):
-        assert [item["offset"] for item in found(team, key="first", order=order)] == [0]
-        assert sorted(item["offset"] for item in found(team, contains="large-", order=order)) == list(range(101, 125))
-    assert found(team, offset=1)[0]["offset"] == 100
+    assert [item["offset"] for item in found(team, key="first")] == [0]
+    assert next(parts(team, offset=1, limit=1))["items"][0]["offset"] == 100
+    # The hits are more than one scan may hold, so the page has to go on by itself.
+    assert "Search further" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records?header=large")
+    browser = browse(team, "/records?header=large")
+    browser.wait_for("#scan", "Found 36 records. Searched all", seconds=60)
+    assert [row.split()[-2] for row in rows(browser)] == [f"large-{number}" for number in range(35, -1, -1)]
 
 
 def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
@@ -279,7 +284,7 @@ def test_find_a_record_by_key_or_time(shop, browse):
 
     browser.fill("#find-key", "order-7")
     browser.press("Enter", loads=True)
-    assert "Found 2 records. Searched all 500 offsets." in browser.text("#scan")
+    browser.wait_for("#scan", "Found 2 records. Searched all 500 offsets.")
     browser.click("#records summary", loads=False)
     assert '"id": 257' in browser.text("#records pre") and "trace: t257" in browser.text("#records dl")
     browser.check()
