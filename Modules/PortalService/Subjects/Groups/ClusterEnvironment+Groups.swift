@@ -84,7 +84,7 @@ extension GroupStatus {
         let members = group.members.map { member in
             let assignment = member.assignment.map { ($0.topic, $0.partitions.map(\.rawValue)) }
             return Member(
-                id: member.memberID, clientID: member.clientID, host: member.clientHost,
+                id: member.memberID, clientID: member.clientID, host: String(member.clientHost.trimmingPrefix("/")),
                 assignment: Dictionary(assignment, uniquingKeysWith: +))
         }
         let topics = Dictionary(grouping: lag.partitions, by: \.topic).map { TopicLag($0, $1.map(PartitionLag.init)) }

@@ -60,7 +60,10 @@ extension PortalPages {
             in: name, in: environment, before: visit.values.filled("cursor"), for: visit.account, from: visit.host)
         let here = try lettersHref(visit)
         let columns: [TableView.Column] = [.text("Why it failed"), .text("Record"), .text("From"), .text("Sent again")]
-        let rows = letters.map { $0.row(csrf: visit.session.csrfToken, sendingAt: here) }
+        let rows = letters.map { letter in
+            let page = PagePath.record(of: name, "\(letter.record.partition)", "\(letter.record.offset)")
+            return letter.row(page: href(page, in: environment), sendingAt: here, csrf: visit.session.csrfToken)
+        }
         let list = Panel(
             title: "Dead letters, newest first", text: rows.isEmpty ? "There are none." : nil,
             table: TableView(columns: columns, rows: rows),
@@ -88,7 +91,7 @@ extension PortalPages {
 extension SeenLetter {
     fileprivate var place: String { "\(record.partition):\(record.offset)" }
 
-    fileprivate func row(csrf: String, sendingAt href: PagePath) -> [TableView.Cell] {
+    fileprivate func row(page: PagePath, sendingAt href: PagePath, csrf: String) -> [TableView.Cell] {
         let letter = record.deadLetter
         let error = letter?.error?.split(separator: ".").last.map(String.init)
         let reason =
@@ -104,7 +107,7 @@ extension SeenLetter {
             csrf: csrf, label: "Send again", href: href.with("letters", place),
             subject: "offset \(record.offset) of partition \(record.partition)")
         return [
-            .init(error ?? reason ?? "No reason is given", note: error == nil ? nil : reason),
+            .init(error ?? reason ?? "No reason is given", note: error == nil ? nil : reason, href: page),
             .init(value ?? "no value", note: about.compactMap(\.self).joined(separator: ", "), isCode: true),
             .init(letter?.topic ?? "–", note: origin.compactMap(\.self).joined(separator: ", ")),
             .init(
