@@ -13,6 +13,8 @@ from pathlib import Path
 
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
+# All rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
+LOOKS = [(NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})]
 AXE_FINDINGS = """axe.run({resultTypes: ["violations"], ...%s}).then(result => result.violations
     .filter(rule => ["serious", "critical"].includes(rule.impact))
     .flatMap(rule => rule.nodes.map(node => `${rule.help} (${rule.id}): ${node.html.slice(0, 160)}`)))"""
@@ -158,20 +160,16 @@ class Browser:
             self.show(width, dark)
             self.picture(Path(folder, f"{name}-{width}-{'dark' if dark else 'light'}.png"))
 
-    def findings(self) -> list[str]:
-        """What axe-core calls serious or critical on the page, and what accessibility.js finds. Leaves the window wide."""
+    def findings(self, options: dict) -> list[str]:
+        """What axe-core calls serious or critical on the page as it is shown, and what accessibility.js finds."""
         if not self.run("'axe' in window"):
             package = Path(importlib.util.find_spec("axe_playwright_python").origin).parent
             self.run((package / "axe.min.js").read_text() + "; null")
-        own, found = Path(__file__).with_name("accessibility.js").read_text(), []
-        # All rules run once. The second look, in the other size and scheme, adds only what depends on colours.
-        for width, dark, options in ((NARROW, True, {}), (WIDE, False, {"runOnly": ["color-contrast", "link-in-text-block"]})):
-            self.show(width, dark)
-            for one in self.run(AXE_FINDINGS % json.dumps(options)) + self.run(own):
-                found.append(f"{width} px, {'dark' if dark else 'light'}: {one}")
-        return found
+        return self.run(AXE_FINDINGS % json.dumps(options)) + self.run(Path(__file__).with_name("accessibility.js").read_text())
 
     def check(self) -> None:
-        """Fails if the page has any `findings`. It needs a browser that runs scripts."""
-        found = self.findings()
-        assert not found, f"{self.run('location.pathname')}:\n" + "\n".join(found)
+        """Fails if the page has `findings` in one of the `LOOKS`. It needs scripts, and leaves the window wide."""
+        for width, dark, options in LOOKS:
+            self.show(width, dark)
+            found = self.findings(options)
+            assert not found, f"{self.run('location.pathname')}, {width} px wide:\n" + "\n".join(found)

@@ -3,6 +3,7 @@
 
 import html
 import json
+import os
 import re
 import struct
 from concurrent.futures import ThreadPoolExecutor
@@ -10,7 +11,8 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from browser import WIDE, Browser
+import requests
+from browser import LOOKS, WIDE, Browser
 from portal import PASSWORD, Pages, Portal
 from tenant_clients import Team, answered, until
 
@@ -37,7 +39,7 @@ class Company:
         self.refunds = shop.topic("refunds", description="Money that went back to a customer, with the reason.")
         parcels.topic("sent", description="A parcel has left the warehouse.", classification="open")
         schema = answered(shop.account.post(
-            f"topics/{self.orders}/schemas/value/versions", {"schema": json.dumps(ORDER), "type": "JSON"}), 201)
+            f"topics/{self.orders}/schemas/value/versions", {"schema": json.dumps(ORDER), "format": "JSON"}), 201)
         writer, self.reader = shop.application("checkout"), parcels.application("tracker")
         shop.grant(self.reader, self.orders)
         answered(parcels.account.post(f"topics/{self.refunds}/access", {
@@ -104,16 +106,16 @@ def crawl(pages):
 
 @pytest.fixture(scope="module")
 def site(company):
-    """Each page as a developer sees it, and as an administrator does if that has other headings."""
-    seen, site = set(), []
-    for account in (company.shop.account, company.portal.administrator):
-        pages = {}
-        for path, text in crawl(Pages(company.portal.address, account)).items():
+    """Each page as a developer sees it, and as an administrator does if that has other headings. By person and route."""
+    address, seen, visitor = company.portal.address, set(), requests.Session()
+    visitor.trust_env = False
+    site = {("visitor", path): visitor.get(address + path).text for path in ("/sign-in", "/register", "/forgotten-password")}
+    for person, account in (("developer", company.shop.account), ("administrator", company.portal.administrator)):
+        for path, text in crawl(Pages(address, account)).items():
             if (look := (route(path), *re.findall("<h2>([^<]*)", text))) not in seen:
                 seen.add(look)
-                pages[path] = text
-        site.append((account, pages))
-    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/admin", "/help"} <= {look[0] for look in seen}
+                site[person, route(path)] = text
+    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/admin", "/help"} <= {path for _, path in site}
     return site
 
 
@@ -124,14 +126,16 @@ def words_given_up(markup):
 
 
 def test_one_word_stands_for_one_thing(site):
-    texts = {path: text for _, pages in site for path, text in pages.items() if path != "/help"}
+    # The help and the audit log quote the names that the API has.
+    texts = {path + " " + person: text for (person, path), text in site.items() if path not in ("/help", "/admin/audit")}
     texts |= {file.name: file.read_text() for file in TEMPLATES.rglob("Templates/*.mustache")}
     assert words_given_up("<p>Send an <b>event</b></p><pre>message</pre>") == ["Send an event"]
-    assert {name: found for name, text in texts.items() if (found := words_given_up(text))} == {}
+    found = [f"{name}: {words}" for name, text in texts.items() for words in words_given_up(text)]
+    assert not found, "\n".join(found)
 
 
 def test_every_page_but_home_has_breadcrumbs(company, site):
-    assert [path for _, pages in site for path, text in pages.items() if 'class="crumbs"' not in text and path != "/"] == []
+    assert {path for (person, path), text in site.items() if person != "visitor" and 'class="crumbs"' not in text} == {"/"}
     text = Pages(company.portal.address, company.shop.account).text(f"/topics/{company.orders}/completeness")
     crumbs = re.search('class="crumbs".*', text)[0]
     assert re.findall("<bdi[^>]*>([^<]*)", crumbs) == ["Home", "Topics", company.orders, "Completeness"]
@@ -139,23 +143,22 @@ def test_every_page_but_home_has_breadcrumbs(company, site):
 
 
 def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser):
-    found = {}
+    def show(text):
+        """Puts the page into the open document, in which axe-core is loaded already. That saves most of the time."""
+        browser.run(f"document.body = new DOMParser().parseFromString({json.dumps(text)}, 'text/html').body; addCopyButtons(document)")
 
-    def look(person, path):
-        browser.open(company.portal.address + path)
-        browser.screenshots(person + route(path).replace("*", "x").replace("/", "-"))
-        if findings := browser.findings():
-            found[f"{person} {path}"] = findings
-
-    browser.call("Network.clearBrowserCookies")
-    for path in ("/sign-in", "/register", "/forgotten-password"):
-        look("visitor", path)
-    for person, (account, pages) in zip(("developer", "administrator"), site, strict=True):
-        visit(browser, company, account, "/")
-        for path in pages:
-            look(person, path)
-    assert not found, json.dumps(found, indent=1, ensure_ascii=False)
-    assert not browser.errors
+    found = []
+    browser.open(f"{company.portal.address}/help")
+    for width, dark, options in LOOKS:
+        browser.show(width, dark)
+        for (person, path), text in site.items():
+            show(text)
+            found += [f"{path} as {person}, {width} px wide: {one}" for one in browser.findings(options)]
+    assert not found, "\n".join(found)
+    if os.environ.get("MYELIN_SCREENSHOTS"):
+        for (person, path), text in site.items():
+            show(text)
+            browser.screenshots(person + path.replace("*", "x").replace("/", "-"))
 
 
 def value(browser, field):

@@ -43,7 +43,7 @@ def register(browser, portal, name):
     browser.fill("#email", f"{name.lower()}@example.com")
     browser.fill("#password", PASSWORD)
     browser.click("=Make the account")
-    assert "Your first event, in three steps" in browser.text()
+    assert "Your first record, in three steps" in browser.text()
 
 
 def sign_in(browser, portal, email):
