@@ -3,7 +3,6 @@
 
 import html
 import json
-import os
 import re
 import struct
 from concurrent.futures import ThreadPoolExecutor
@@ -17,9 +16,11 @@ from portal import PASSWORD, Pages, Portal
 from tenant_clients import Team, answered, until
 
 TEMPLATES = Path(__file__).parents[2] / "Modules/PortalWeb"
-# The pages say record, application, team, consumer group, partition and webhook.
+# The pages say record, application, team, consumer group, partition and webhook. Kafka's settings keep their names, and
+# a program is software such as Debezium or the sample, never an application of a team.
 GIVEN_UP = re.compile(
-    r"\b(events?|messages?|tenants?|(?<!sample )programs?|groups? of readers|readers side by side)\b", re.IGNORECASE)
+    r"(?<![.{])\b(events?|messages?|tenants?|(your|which|other|each) programs?|groups? of readers|readers side by side)\b(?!\.\w)",
+    re.IGNORECASE)
 ORDER = {"type": "object", "required": ["order"], "properties": {
     "order": {"type": "integer", "description": "The order’s number"}, "amount": {"type": "number"},
     "customer": {"type": "object", "properties": {"email": {"type": "string"}, "postcode": {"type": "string"}}}}}
@@ -142,23 +143,29 @@ def test_every_page_but_home_has_breadcrumbs(company, site):
     assert re.findall('href="([^"]*)', crumbs) == ["/", "/topics", f"/topics/{company.orders}"]
 
 
-def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser):
-    def show(text):
-        """Puts the page into the open document, in which axe-core is loaded already. That saves most of the time."""
-        browser.run(f"document.body = new DOMParser().parseFromString({json.dumps(text)}, 'text/html').body; addCopyButtons(document)")
+def show(browser, text):
+    """Puts a page into the open document, so that axe-core loads once. Eight rows of a list stand for all."""
+    browser.run(f"""document.body = new DOMParser().parseFromString({json.dumps(text)}, "text/html").body
+        document.querySelectorAll(":is(tbody, ol) > :nth-child(n + 9)").forEach(row => row.remove())
+        addCopyButtons(document)""")
+
+
+@pytest.mark.parametrize(("width", "dark", "options"), LOOKS, ids=["narrow and dark", "wide and light"])
+def test_axe_finds_nothing_serious_and_nothing_scrolls_sideways(company, site, browser, width, dark, options):
+    browser.open(f"{company.portal.address}/help")
+    browser.show(width, dark)
+    show(browser, f"<h1>Faulty</h1><p id=pale>Pale</p><pre class=tag>{500 * 'x'}</pre>")
+    browser.run("pale.style.opacity = 0.2")
+    assert re.search("color-contrast.*scrolls sideways", " ".join(browser.findings(options)))
 
     found = []
-    browser.open(f"{company.portal.address}/help")
-    for width, dark, options in LOOKS:
-        browser.show(width, dark)
-        for (person, path), text in site.items():
-            show(text)
-            found += [f"{path} as {person}, {width} px wide: {one}" for one in browser.findings(options)]
-    assert not found, "\n".join(found)
-    if os.environ.get("MYELIN_SCREENSHOTS"):
-        for (person, path), text in site.items():
-            show(text)
+    for (person, path), text in site.items():
+        show(browser, text)
+        found += [f"{path} as {person}: {one}" for one in browser.findings(options)]
+        if width == WIDE:
+            # It ends wide and light.
             browser.screenshots(person + path.replace("*", "x").replace("/", "-"))
+    assert not found, "\n".join(found)
 
 
 def value(browser, field):

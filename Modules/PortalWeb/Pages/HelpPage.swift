@@ -44,7 +44,7 @@ extension PortalPages {
             ("See what it costs", "Each team has a forecast, a budget and monthly statements.", .costs),
         ]
         let rows = errands.map { [TableView.Cell($0, note: $1, href: $2)] }
-        return Panel(title: "How do I…", table: TableView(["Task"], rows: rows))
+        return Panel(title: "Where to do what", table: TableView(["Task"], rows: rows))
     }
 
     private static var terms: Panel {

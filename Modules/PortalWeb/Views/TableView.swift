@@ -35,6 +35,8 @@ struct TableView: PageContent {
         let cellButton: PostButton?
         fileprivate(set) var isFirst = false
         fileprivate(set) var isFigure = false
+        /// A narrow window shows it beside the cell.
+        fileprivate(set) var columnCaption = ""
 
         init(
             _ content: String, note: String? = nil, href: PagePath? = nil, isWarning: Bool = false,
@@ -79,7 +81,7 @@ extension TableView.Row {
     fileprivate init(_ cells: [TableView.Cell], under columns: [TableView.Column]) {
         self.cells = zip(cells, columns).enumerated().map { index, pair in
             var cell = pair.0
-            (cell.isFirst, cell.isFigure) = (index == 0, pair.1.isFigure)
+            (cell.isFirst, cell.isFigure, cell.columnCaption) = (index == 0, pair.1.isFigure, pair.1.caption)
             return cell
         }
     }
