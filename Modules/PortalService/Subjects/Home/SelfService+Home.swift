@@ -20,6 +20,11 @@ package struct TeamFigures: Sendable {
     package var costsComputedAt: Timestamp?
     /// Whether an application of theirs has access to a topic of another tenant.
     package var usesOthers = false
+
+    /// The rate of all `topics` together.
+    package var traffic: TopicActivity {
+        TopicActivity(recordsPerHour: topics.reduce(0) { $0 + $1.activity.recordsPerHour })
+    }
 }
 
 extension SelfService {

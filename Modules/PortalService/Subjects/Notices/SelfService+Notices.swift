@@ -16,9 +16,8 @@ extension SelfService {
     package func notices(for account: Account) async throws -> [Notice] {
         let stored = try await store.read { try $0.notices(for: account, at: .now) }
         guard account.isPlatformAdmin else { return stored }
-        // No notice can be stored while the portal's own cluster is down.
-        let told = stored.filter { $0.type == .clusterUnhealthy }.map(\.about)
-        return health.filter { !told.contains($0.environment) }.compactMap(\.unstoredNotice) + stored
+        // The stored notice of a cluster serves only its delivery: it cannot change while the first cluster is down.
+        return health.compactMap(\.unstoredNotice) + stored.filter { $0.type != .clusterUnhealthy }
     }
 
     package func mailStatus(of account: Account) async throws -> MailStatus {

@@ -13,8 +13,8 @@ extension PortalPages {
         let topicCount = Words.count(Int64(figures.topics.count), "topic")
         let isCut = figures.topics.count == TeamFigures.topicCountMax
         let traffic = Fact(
-            fact: "Records an hour",
-            figure: Words.grouped(figures.topics.reduce(0) { $0 + $1.activity.recordsPerHour }),
+            fact: "Records",
+            figure: figures.traffic.rate,
             meaning: "into \(isCut ? "the first" : "your") \(topicCount)", detailsHref: .topics)
 
         let groupCount = Words.count(Int64(figures.groups.count), "consumer group")
@@ -41,12 +41,12 @@ extension PortalPages {
                 .init(
                     topic.name, note: tags(in: topic.environment).first,
                     href: href(.topic(topic.name), in: topic.environment)),
-                .init(Words.grouped(activity.recordsPerHour)),
+                .init(activity.recordsPerHour > 0 ? activity.rate : "–"),
                 .init(activity.writtenAt.map { TimeText($0).ago } ?? "–"),
             ]
         }
         let link = figures.topics.count > rows.count ? PageLink("All topics", .topics) : nil
-        return TableView(["Topic", "Records/h", "Last record"], rows: rows).map {
+        return TableView(["Topic", "Records", "Last record"], rows: rows).map {
             Panel(title: "Your topics", table: $0, link: link)
         }
     }
