@@ -244,7 +244,7 @@ def test_an_application_shows_its_address_its_use_and_its_groups(portal, browser
         return f"{team.name}.recount" in browser.text() and "25 records" in browser.text()
 
     until(shows_all)
-    assert f"bootstrap.servers={application.config['bootstrap.servers']}" in browser.text()
+    assert application.config["bootstrap.servers"] in browser.text()
     assert application.config["sasl.password"] not in browser.text()
     look(browser, "application")
 

@@ -8,8 +8,8 @@ internal import Tenancy
 extension Account {
     var tags: [Tag] {
         let all: [(Bool, Tag)] = [
-            (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator", .good)),
-            (isCostViewer == true, Tag("cost viewer", .good)), (identity != nil, Tag("company sign-in")),
+            (isDisabled, Tag("disabled", .bad)), (isPlatformAdmin, Tag("platform administrator")),
+            (isCostViewer == true, Tag("cost viewer")), (identity != nil, Tag("company sign-in")),
             (provedAt == nil, Tag("address not proved")),
         ]
         return all.filter(\.0).map(\.1)

@@ -86,7 +86,7 @@ extension PortalPages {
         guard role >= .developer else { return [] }
         let change = ActionView(
             csrf: csrf, does: "Say what it is",
-            consequence: "It gets the names that this program needs, and loses those that only the other one needed.",
+            consequence: "It gets the names that this kind needs, and loses those that only the former kind needed.",
             button: "Save", href: href(.program(of: application.user), in: application.environment),
             fields: [.program(application.program.rawValue)])
         let deletion = ActionView(
@@ -132,7 +132,8 @@ extension PortalPages {
 extension FormField {
     static func program(_ chosen: String) -> FormField {
         .choice(
-            "program", "What is it?", chosen, help: "Some programs name topics and groups in ways of their own.",
+            "program", "What is it?", chosen,
+            help: "Some frameworks name topics and consumer groups in ways of their own.",
             Program.allCases.map { ($0.rawValue, $0.title) })
     }
 }

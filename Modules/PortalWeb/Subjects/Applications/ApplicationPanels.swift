@@ -16,10 +16,12 @@ extension PortalPages {
             guard let problem = Problem(error) else { throw error }
             return Panel("How it connects", [Callout(Words.sentence(problem.details.detail), .warning)])
         }
-        let settings = KeyView.settingNames.compactMap { name in config[name].map { "\(name)=\($0)" } }
+        let settings = KeyView.settingNames.compactMap { name in
+            config[name].map { (name, TableView.Cell($0, isCode: true, isCopyable: true)) }
+        }
         return Panel(
             "How it connects", text: "Its sasl.password is the key, which the portal shows only when it issues one.",
-            [CodeBlock(settings.joined(separator: "\n"))])
+            [Properties(settings)])
     }
 
     func groupsPanel(of application: ClientApplication, _ visit: Visit) async throws -> Panel? {

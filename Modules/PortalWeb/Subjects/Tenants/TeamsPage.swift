@@ -10,7 +10,10 @@ extension PortalPages {
             .get(.teams, showTeams),
             .get(.newTeam) { .page(PageView(try await newTeamForm($0), at: .teams)) },
             .post(.newTeam) { visit in
-                try await submit(try await newTeamForm(visit), at: .teams) {
+                let form = try await newTeamForm(visit)
+                // The user has only taken a suggested name.
+                guard !visit.isPreview else { return .page(PageView(form, at: .teams)) }
+                return try await submit(form, at: .teams) {
                     let team = try await service.createTenant(
                         visit.values["name"], costCentre: visit.values["costCentre"], contact: visit.values["contact"],
                         by: visit.account)
