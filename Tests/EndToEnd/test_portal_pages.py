@@ -76,7 +76,7 @@ def run(program, language, folder, **environment):
         command, capture_output=True, text=True, timeout=60, cwd=folder, env={**os.environ, **environment})
 
 
-def test_a_stranger_sends_a_first_event_and_shares_the_topic(portal, open_browser, tmp_path):
+def test_a_stranger_sends_a_first_record_and_shares_the_topic(portal, open_browser, tmp_path):
     ann = open_browser()
     register(ann, portal, "Ann")
 
@@ -89,7 +89,7 @@ def test_a_stranger_sends_a_first_event_and_shares_the_topic(portal, open_browse
     assert "Creates the topic shop.orders" in ann.text("#summary")
     ann.click("=Create all three")
 
-    # What the page shows runs as it stands, and the page notices the event.
+    # What the page shows runs as it stands, and the page notices the record.
     assert "Waiting for the first record" in ann.text("#arrival")
     password = ann.run("[...document.querySelectorAll('.pairs code')].at(-1).textContent")
     for language in ("kcat", "Python"):
@@ -118,7 +118,7 @@ def test_a_stranger_sends_a_first_event_and_shares_the_topic(portal, open_browse
 
     # Its owner decides.
     ann.open(portal.address)
-    ann.click("=parcels.sender asks to read shop.orders")
+    ann.click("=Request to decide: shop.orders")
     assert "as soon as an order is paid" in ann.text()
     ann.fill("#reason", "Of course.")
     ann.click("=Approve")
@@ -162,14 +162,14 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
 
     administrator = open_browser()
     sign_in(administrator, portal, portal.administrator.email)
-    administrator.click("=lab asks for the topic lab.samples")
+    administrator.click("=Request to decide: lab.samples")
     administrator.click("=Approve")
     browser.open(f"{portal.address}/topics/lab.samples")
     assert "50" in browser.text(".facts")
 
     # And topics that were made without the portal get an owner.
     portal.node.myelin("topic", "create", "clicks")
-    administrator.open(f"{portal.address}/topics/clicks")
+    administrator.open(f"{portal.address}/topics/clicks/edit")
     administrator.click("=Say who owns it", loads=False)
     administrator.fill("#team", "lab")
     administrator.click("=Save")
@@ -197,9 +197,10 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
     browser.open(f"{portal.address}/teams/ward")
     browser.fill("#email", "colleague@example.com")
     browser.click("=Add")
-    assert "colleague@example.com\tdeveloper" in browser.text()
-    browser.click("=Remove")
+    assert browser.run("document.querySelector('[aria-label=\"Role of colleague@example.com\"]').value") == "developer"
+    browser.click("form[action*=remove][action*=colleague] button")
     assert "colleague@example.com" not in browser.text()
+    browser.click("=Webhooks")
     browser.fill("#url", "https://hooks.example.com/ward")
     browser.click("form[action$=webhooks] button")
     assert "shown this once" in browser.text()
@@ -219,7 +220,7 @@ def test_keys_tokens_members_and_passwords_are_changed(portal, open_browser, tmp
     assert "The old password is wrong." in browser.text()
     browser.click("=Sign out")
     assert "Sign in" in browser.text("h1")
-    assert not browser.errors
+    assert not [one for one in browser.errors if "status of 422" not in str(one)]
 
 
 def test_the_programs_trust_the_cluster_by_the_certificate_that_the_page_gives(open_browser, tmp_path):

@@ -11,6 +11,9 @@ const formBytesMax = 64 * 1024
 const person = document.querySelector("header .me")?.textContent
 const typedFields = form => [...form.elements].filter(field =>
   field.name && field.matches("textarea, select, input:not([type=hidden], [type=password])"))
+// Tells the forms of a page apart. Rows of a list may have one action, and differ in their hidden fields.
+const identify = form => JSON.stringify([
+  form.getAttribute("action"), ...[...form.querySelectorAll("[type=hidden]:not([name=csrf])")].map(field => field.value)])
 const isTicked = field => ["checkbox", "radio"].includes(field.type)
 
 // Shows an error below a field, or else at the top of its form.
@@ -46,7 +49,7 @@ document.addEventListener("submit", event => {
   setTimeout(() => { form.ariaBusy = null }, 3000)
   if (!person) return
   const values = fields.filter(field => !isTicked(field) || field.checked).map(field => [field.name, field.value])
-  sessionStorage.setItem("draft", JSON.stringify({ person, action: form.getAttribute("action"), values }))
+  sessionStorage.setItem("draft", JSON.stringify({ person, form: identify(form), action: form.getAttribute("action"), values }))
 })
 
 // The portal shows a setback on the page of a form that it has not carried out.
@@ -55,8 +58,8 @@ const restoreDraft = () => {
   sessionStorage.removeItem("draft")
   const setback = document.getElementById("setback")
   if (!setback || draft?.person !== person) return
-  const form = [...document.forms].find(form => form.getAttribute("action") === draft.action && form.method === "post"
-    && draft.values.every(([name]) => form.elements[name]))
+  const alike = [...document.forms].filter(form => form.method === "post" && form.getAttribute("action") === draft.action)
+  const form = alike.length === 1 ? alike[0] : alike.find(form => identify(form) === draft.form)
   if (!form || !typedFields(form).length) return
   for (const field of typedFields(form)) {
     const values = draft.values.filter(([name]) => name === field.name).map(([, value]) => value)
@@ -129,9 +132,11 @@ const addCopyButtons = root => {
 }
 addCopyButtons(document)
 
-// Keeps an element with `data-refresh` up to date. It holds still while the user types or selects text in it.
+// Keeps an element with `data-refresh` up to date. It holds still while the user works in it, or has typed or selected text.
 const refresh = (part, shown) => setTimeout(async () => {
-  const isInUse = () => part.querySelector(":focus-visible") || (!getSelection().isCollapsed && getSelection().containsNode(part, true))
+  const isInUse = () => part.querySelector(":focus-visible")
+    || [...part.querySelectorAll("input, textarea")].some(field => field.value !== field.defaultValue && !isTicked(field))
+    || (!getSelection().isCollapsed && getSelection().containsNode(part, true))
   if (document.hidden || isInUse()) return refresh(part, shown)
   const fresh = (await read(part.dataset.refresh).catch(() => null))?.getElementById(part.id)
   part.classList.toggle("stale", !fresh)
