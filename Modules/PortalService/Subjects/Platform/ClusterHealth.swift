@@ -41,12 +41,15 @@ extension ClusterHealth {
         var sentences = info.silence.map { [$0.prefix(1).uppercased() + $0.dropFirst() + "."] } ?? []
         if info.controllerID == .none { sentences.append("No controller is active, so topics cannot be changed.") }
         let topics = impairedTopics.values
+        let (offline, refusing) = (topics.map(\.offlineCount).reduce(0, +), topics.map(\.refusingCount).reduce(0, +))
         let harms = [
-            (topics.reduce(0) { $0 + $1.offlineCount }, "cannot be read or written"),
-            (topics.reduce(0) { $0 + $1.refusingCount }, "cannot be written with acks=all"),
-            (topics.reduce(0) { $0 + $1.underReplicatedCount }, "cannot keep all replicas in sync"),
+            (offline, "cannot be read or written"), (refusing, "cannot be written with acks=all"),
+            (
+                offline + refusing > 0 ? 0 : topics.map(\.underReplicatedCount).reduce(0, +),
+                "cannot keep all replicas in sync"
+            ),
         ]
-        if let (count, harm) = harms.first(where: { $0.0 > 0 }) {
+        for (count, harm) in harms where count > 0 {
             sentences.append("\(count) \(count == 1 ? "partition" : "partitions") \(harm).")
         }
         let failed = checks.filter { [.degraded, .unhealthy].contains($0.status) }.map(\.name)

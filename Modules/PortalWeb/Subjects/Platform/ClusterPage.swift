@@ -30,7 +30,9 @@ extension ClusterView {
         return Tiles([
             Fact(
                 fact: "Cluster \(health.environment)", figure: health.state.rawValue,
-                meaning: "first seen so \(TimeText(health.since.timestamp).ago)", isWarning: health.state != .healthy),
+                meaning:
+                    "seen since \(Words.day(health.since.timestamp)), \(health.since.text.dropFirst(11).prefix(5)) UTC",
+                isWarning: health.state != .healthy),
             Fact(
                 fact: "Brokers", figure: "\(upCount) of \(brokers.count)", meaning: "up and answering",
                 isWarning: upCount < brokers.count),

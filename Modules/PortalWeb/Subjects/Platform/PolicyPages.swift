@@ -93,7 +93,7 @@ extension PortalPages {
         var rules = FormField.long(
             "rules", "Rules", values,
             help:
-                "One in each line, such as partitions=1..12, replication.factor=3.., retention.ms=..7d, compression.type=zstd|lz4 or name={tenant}.{word}."
+                "One in each line, such as partitions=1..12, replication.factor=3.., retention.ms=..7d, compression.type=zstd|lz4 or name={word}.{word}."
         )
         (rules.isCode, rules.rowCount) = (true, 6)
         let topics = FormField.name(
