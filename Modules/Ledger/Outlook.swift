@@ -49,7 +49,7 @@ public struct Outlook: Sendable {
     /// From the first day of the month to today.
     public let days: ClosedRange<Day>
     /// The charges of each of `days`. Minimums and corrections belong to no day.
-    public let amounts: [Int64]
+    public private(set) var amounts: [Int64]
     /// Of each payer that owes something or has a budget, sorted by payer.
     public var forecasts: [Forecast] = []
     /// The one with the most readers first.
@@ -92,6 +92,21 @@ public struct Outlook: Sendable {
         activeTenantCount = bills.count { bill in
             bill.tenant != TenantFlow.unallocated && bill.charges.contains { traffic.contains($0.meter) }
         }
+    }
+
+    /// Adds what has been billed since the outlook was computed to its last day and its forecasts, so that it agrees
+    /// with the sums beside it.
+    ///
+    /// - Parameter bills: All of the month that are not empty.
+    public mutating func catchUp(with bills: [Bill]) {
+        var known = Dictionary(forecasts.map { ($0.tenant, $0) }) { $1 }
+        for bill in bills {
+            let old = known[bill.tenant]
+            let rest = old.map { $0.amount - $0.spent } ?? 0
+            known[bill.tenant] = Forecast(bill, amount: bill.sum + rest, budget: old?.budget)
+        }
+        forecasts = known.values.sorted { $0.tenant < $1.tenant }
+        amounts[amounts.count - 1] += bills.flatMap(\.charges).reduce(0) { $0 + $1.amount } - amounts.reduce(0, +)
     }
 
     public mutating func count(_ objectives: TopicObjectives) {

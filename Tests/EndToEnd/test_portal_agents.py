@@ -226,8 +226,8 @@ class Visitor(Browser):
         self.open(f"{self.address}/{path}")
 
     def reload_until(self, path, text):
-        """The worker computes forecasts and reuse in the background."""
-        until(lambda: self.visit(path) or text in self.text(), 120)
+        """The worker computes forecasts and reuse in the background, and on a busy machine rests up to five minutes."""
+        until(lambda: self.visit(path) or text in self.text(), 330)
 
     def choose(self, name, value):
         self.run(f"document.querySelector({json.dumps(name)}).value = {json.dumps(value)}")

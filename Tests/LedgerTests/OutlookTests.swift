@@ -18,7 +18,7 @@ import Usage
             world.use("pay.orders", as: "web.shop") { $0.read.byteCount = 10 }
         }
         let days = Dictionary(grouping: try world.flows(in: LedgerWorld.month), by: \.flow.day).mapValues(DayUsage.init)
-        let outlook = Outlook(
+        var outlook = Outlook(
             try LedgerWorld.tenants.map(world.bill), of: days,
             under: try world.rows.tariff(of: LedgerWorld.month, at: world.now), at: world.now)
 
@@ -28,6 +28,12 @@ import Usage
         #expect(outlook.reusedByteCount == 30)
         #expect(outlook.readByteCount == 330)
         #expect(outlook.activeTenantCount == 2)
+
+        outlook.forecasts = [Outlook.Forecast(try world.bill(of: "pay"), amount: 1_000, budget: nil)]
+        world.use("pay.orders", as: "pay.till") { $0.written.byteCount = 1 << 30 }
+        outlook.catchUp(with: [try world.bill(of: "pay")])
+        #expect(outlook.amounts == [100, 0, 400])
+        #expect(outlook.forecast == 1_100)
     }
 
     @Test(

@@ -28,7 +28,7 @@ struct AllCosts {
             let budgets = outlook.forecasts.filter { $0.budget != nil }
             let overCount = budgets.count(where: \.isOverBudget)
             facts += [
-                Fact(fact: "Forecast", figure: money(outlook.forecast), meaning: "if the month goes on like this"),
+                Fact(fact: "Forecast", figure: money(outlook.forecast), meaning: "at the pace \(outlook.age)"),
                 Fact(
                     fact: "Heading over budget",
                     figure: budgets.isEmpty ? "No budgets" : "\(overCount) of \(budgets.count)",

@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import PortalService
+internal import Primitives
 internal import Tenancy
 internal import Usage
 
@@ -10,7 +11,8 @@ extension PortalPages {
     func showAllCosts(_ visit: Visit) async throws -> PageAnswer {
         let month = try visit.month()
         let monthly = try await service.bills(in: month, for: visit.account)
-        let outlook = month == .current ? try await service.outlook(for: visit.account) : nil
+        var outlook = month == .current ? try await service.outlook(for: visit.account) : nil
+        outlook?.catchUp(with: monthly.value)
         let costs = AllCosts(monthly, outlook)
         var head = try await head(of: .costs, in: month, monthly.tariff.explanation, visit)
         head.buttons = Self.downloads("statements/\(month)")
@@ -38,7 +40,7 @@ extension PortalPages {
 
     @Sendable func showValue(_ visit: Visit) async throws -> PageAnswer {
         let outlook = try await service.outlook(for: visit.account)
-        let intro = "What the organisation has had from the platform in this month. All of it is observed."
+        let intro = "What the organisation has had from the platform in this month, as \(outlook.age)."
         let head = try await head(of: .value, in: outlook.month, intro, visit)
         let rows = outlook.suppliers.map {
             [
@@ -83,6 +85,10 @@ extension Visit {
 }
 
 extension Outlook {
+    var age: String {
+        "observed \(Words.duration(milliseconds: max(1_000, Timestamp.now.rawValue - computedAt.rawValue))) ago"
+    }
+
     fileprivate var valueTiles: Tiles {
         let missed = objectiveCount - metObjectiveCount
         return Tiles([
