@@ -229,6 +229,17 @@ def test_a_reader_gets_a_team_and_an_application_on_the_way_and_comes_back(porta
     assert browser.run("location.pathname") == f"/topics/{topic}"
 
 
+def test_a_suggested_name_makes_no_team_until_it_is_sent(portal, browser):
+    account = portal.account()
+    visit(browser, portal, account, "teams/new?next=/topics/new")
+    browser.fill("#name", "Shop Größe")
+    browser.click("=Make the team")
+    browser.click("=Take")
+    assert account.get("tenants/shop-groesse").status_code == 404
+    browser.click("=Make the team")
+    assert account.get("tenants/shop-groesse").ok and browser.run("location.pathname") == "/topics/new"
+
+
 def test_an_application_shows_its_address_its_use_and_its_groups(portal, browser):
     team = Team(portal, "stock")
     topic, application = team.topic("counts"), team.application("counter")
