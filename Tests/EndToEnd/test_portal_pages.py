@@ -169,7 +169,7 @@ def test_a_topic_outside_the_usual_bounds_is_decided_on(portal, open_browser):
 
     # And topics that were made without the portal get an owner.
     portal.node.myelin("topic", "create", "clicks")
-    administrator.open(f"{portal.address}/topics/clicks/edit")
+    administrator.open(f"{portal.address}/topics/clicks")
     administrator.click("=Say who owns it", loads=False)
     administrator.fill("#team", "lab")
     administrator.click("=Save")
