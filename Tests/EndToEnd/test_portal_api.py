@@ -381,7 +381,7 @@ def test_problems_name_field_rule_and_a_valid_value(portal):
     account = portal.account()
     tenant = tenant_of(account)
     for body, field, valid in [
-        ({"name": "No Spaces"}, "name", "orders"),
+        ({"name": "No Spaces"}, "name", "no-spaces"),
         ({"name": "orders", "partitions": "six"}, "partitions", "6"),
         ({"name": "orders", "partition": 6}, "partition", None),
         ({"partitions": 6}, "name", "orders"),

@@ -158,8 +158,8 @@ def test_an_empty_page_teaches(portal, browser):
     browser.click("=Costs")
     assert "Make a team" in browser.text()
     browser.sign_in(Team(portal, "new").account)
-    browser.click(".cards .beside")
-    assert "Send the first event" in browser.text()
+    browser.click("=Costs")
+    assert "Send the first record" in browser.text()
     browser.click("=Idle things")
     assert "Nothing has been idle for 30 days" in browser.text()
 
