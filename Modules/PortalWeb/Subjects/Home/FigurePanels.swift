@@ -41,12 +41,13 @@ extension PortalPages {
                 .init(
                     topic.name, note: tags(in: topic.environment).first,
                     href: href(.topic(topic.name), in: topic.environment)),
-                .init(activity.recordsPerHour > 0 ? activity.rate : "–"),
-                .init(activity.writtenAt.map { TimeText($0).ago } ?? "–"),
+                .init(
+                    activity.recordsPerHour > 0 ? activity.rate : "–",
+                    note: activity.writtenAt.map { "last \(TimeText($0).ago)" }),
             ]
         }
         let link = figures.topics.count > rows.count ? PageLink("All topics", .topics) : nil
-        return TableView(["Topic", "Records", "Last record"], rows: rows).map {
+        return TableView(["Topic", "Records"], rows: rows).map {
             Panel(title: "Your topics", table: $0, link: link)
         }
     }
