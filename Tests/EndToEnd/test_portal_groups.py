@@ -28,6 +28,8 @@ def commit(application, group, offsets):
     """Commits for a group without joining it, and returns its name. `offsets` has those of each topic's first partition."""
     name = f"{application.team.name}.{group}"
     consumer = Consumer(application.config | {"group.id": name})
+    # This waits for the coordinator of a cluster's first group, which a commit does only briefly.
+    consumer.committed([TopicPartition(topic, 0) for topic in offsets], timeout=30)
     consumer.commit(offsets=[TopicPartition(topic, 0, offset) for topic, offset in offsets.items()], asynchronous=False)
     consumer.close()
     return name
@@ -275,8 +277,10 @@ def test_check_completeness(portal, browser):
     assert not job.write(topic, aged(2, 2, 2))
     job.read(topic, 1, "slow", partition=0)
     browser.sign_in(team)
-    browser.reload_until(f"topics/{topic}/completeness", "Complete so far")
-    assert "Gaps" not in browser.text() and "2 hours" in browser.text()
+    # The brokers report the writes and the read a moment later.
+    until(lambda: (audit := team.get(f"topics/{topic}/completeness"))["written"] == 3 and audit["groups"] and not audit["gaps"])
+    browser.visit(f"topics/{topic}/completeness")
+    assert "Complete so far" in browser.text() and "2 hours" in browser.text() and "Gaps" not in browser.text()
     browser.click("=Set objectives")
     browser.fill("[name='freshness.percent']", "100")
     browser.fill("[name='freshness.lagMinutes']", "5")

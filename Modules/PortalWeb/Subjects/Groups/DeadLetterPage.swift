@@ -98,17 +98,16 @@ extension SeenLetter {
             letter?.reason == FieldMask.placeholder
             ? "The reason is hidden: it may quote masked fields." : letter?.reason
         let value = record.value.map { $0.count > 200 ? "\($0.prefix(200))…" : $0 }
-        let about = [record.key.map { "key \($0.prefix(60))" }, TimeText(record.timestamp).ago]
         let origin = [
             letter?.partition.map { "partition \($0)" }, letter?.offset.map { "offset \($0)" },
-            letter?.consumer.map { "read by \($0)" },
+            letter?.consumer.map { "read by \($0)" }, "failed \(TimeText(record.timestamp).ago)",
         ]
         let button = PostButton(
             csrf: csrf, label: "Send again", href: href.with("letters", place),
             subject: "offset \(record.offset) of partition \(record.partition)")
         return [
             .init(error ?? reason ?? "No reason is given", note: error == nil ? nil : reason, href: page),
-            .init(value ?? "no value", note: about.compactMap(\.self).joined(separator: ", "), isCode: true),
+            .init(record.key.map { "key \($0.prefix(40))" } ?? "no key", note: value ?? "no value"),
             .init(letter?.topic ?? "–", note: origin.compactMap(\.self).joined(separator: ", ")),
             .init(
                 state, note: resending.map { "by \($0.sentBy)" } ?? obstacle?.words, button: canBeSent ? button : nil),
