@@ -16,7 +16,7 @@ package struct Diagnosis {
     private let error: RPCError
     private let triesKafkaPort: Bool
 
-    /// - Parameter triesKafkaPort: Whether to look for the node at Kafka's usual port too, if nothing listens at `address`.
+    /// - Parameter triesKafkaPort: Whether to try Kafka's usual port too, if nothing listens at `address`.
     package init(_ address: NetworkAddress, _ error: RPCError, triesKafkaPort: Bool) {
         (self.address, self.error, self.triesKafkaPort) = (address, error, triesKafkaPort)
     }

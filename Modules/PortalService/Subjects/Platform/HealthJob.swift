@@ -15,7 +15,7 @@ extension Job {
         while !Task.isCancelled {
             let start = ContinuousClock.now
             await watch.look()
-            // A large cluster is asked less often. Requests wait for an unwell one to recover, so it is asked more often.
+            // Requests wait for an unwell cluster to recover, so it is asked more often, unless it is large.
             let rest = min(max(start.duration(to: .now) * 10, .milliseconds(500)), .seconds(2))
             try? await Task.sleep(for: environment.health.state == .healthy ? .seconds(2) : rest)
         }

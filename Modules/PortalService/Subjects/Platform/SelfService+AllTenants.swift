@@ -4,8 +4,8 @@ internal import Tables
 package import Tenancy
 
 extension SelfService {
-    /// The tenants whose names contain `text`, sorted by name, each with its administrators. Only platform administrators
-    /// may ask.
+    /// The tenants whose names contain `text`, sorted by name, each with its administrators. Only platform
+    /// administrators may ask.
     package func allTenants(
         containing text: String, from start: Int, atMost count: Int, for account: Account
     ) async throws -> (page: [(tenant: Tenant, admins: [String])], total: Int) {

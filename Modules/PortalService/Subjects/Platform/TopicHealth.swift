@@ -3,8 +3,8 @@
 package import AdminProtocol
 package import Primitives
 
-/// What the partitions of a topic lack. A replica on a broker that does not answer counts as out of sync at once, though
-/// the controllers take some seconds to say so.
+/// What the partitions of a topic lack. A replica on a broker that does not answer counts as out of sync at once,
+/// though the controllers take some seconds to say so.
 package struct TopicHealth: Equatable, Sendable {
     package var partitionCount = 0
     /// The partitions with a replica that is out of sync. They include those of the next two counts.
