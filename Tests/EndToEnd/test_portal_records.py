@@ -171,7 +171,7 @@ def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, brows
     """Many small records come last, so the scan backward guesses far too many of the large ones for its next step."""
     team = Team(portal, settings={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})
     producer = Producer(team.key["clientConfig"] | {"linger.ms": 50})
-    values = [*((f"large-{number}", 500_000) for number in range(36)), *((f"small-{number}", 1) for number in range(300))]
+    values = [*((f"large-{number}", 500_000) for number in range(46)), *((f"small-{number}", 1) for number in range(300))]
     for key, size in [("first", 1), *(("again", 1) for _ in range(100)), *values]:
         producer.produce(team.topic, size * "x", key, headers={key.partition("-")[0]: ""})
     assert producer.flush(60) == 0
@@ -181,8 +181,8 @@ def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, brows
     # The hits are more than one scan may hold, so the page has to go on by itself.
     assert "Search further" in Pages(portal.address, team.account).text(f"/topics/{team.topic}/records?header=large")
     browser = browse(team, "/records?header=large")
-    browser.wait_for("#scan", "Found 36 records. Searched all", seconds=60)
-    assert [row.split()[-2] for row in rows(browser)] == [f"large-{number}" for number in range(35, -1, -1)]
+    browser.wait_for("#scan", "Found 46 records. Searched all", seconds=60)
+    assert [row.split()[-2] for row in rows(browser)] == [f"large-{number}" for number in range(45, -1, -1)]
 
 
 def test_a_masked_value_is_in_no_page_download_hit_or_answer(portal):
