@@ -89,7 +89,7 @@ package struct FieldMask: Sendable {
             return text(of: key)
         }
 
-        /// Whether a key repeats a visible field of the value, or is a word with a number, as `order-4711` is, while the
+        /// Whether a key repeats a visible field of the value, or is a word with a number (`order-4711`) while the
         /// value's masked fields hold something else.
         private func isHarmless(key: String) -> Bool {
             if shown.contains(key) { return true }

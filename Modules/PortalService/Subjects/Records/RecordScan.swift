@@ -7,7 +7,7 @@ internal import RecordSearch
 internal import Tenancy
 
 /// One bounded look through the partitions of a topic. It always goes on in the partition that is furthest behind in
-/// time, so the records come in the order of their timestamps, and those of one partition in the order of their offsets.
+/// time, so the records come in the order of their timestamps, and those of one partition in that of their offsets.
 struct RecordScan {
     /// How long the scan waits for one answer of the cluster.
     static let callMilliseconds: Int64 = 5_000
