@@ -14,7 +14,7 @@ extension Draft {
         return tenant
     }
 
-    /// Disables or enables an account, or changes its roles on the platform. A nil argument leaves that field unchanged.
+    /// Disables or enables an account, or changes its platform roles. A nil argument leaves that field unchanged.
     public mutating func editAccount(
         _ email: String, isDisabled: Bool?, isPlatformAdmin: Bool?, isCostViewer: Bool? = nil, by admin: Account
     ) throws -> Account {
