@@ -32,7 +32,8 @@ public struct HTTPListener: Sendable {
     ///
     /// - Parameters:
     ///   - tls: The listener's TLS context; nil for plaintext.
-    ///   - refuse: Makes the response for a request that exceeds a size or time limit. Its target is the path and query.
+    ///   - refuse: Makes the response for a request that exceeds a size or time limit.
+    ///     The target is the path that the request names, perhaps with its query.
     ///   - respond: May be called for several requests at once. Cancelled when it times out or the connection breaks.
     public static func bind(
         host: String, port: Int, limits: HTTPLimits = HTTPLimits(), tls: TLSContext? = nil,

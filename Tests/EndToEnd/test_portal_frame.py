@@ -6,6 +6,7 @@ import json
 import re
 import struct
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -31,9 +32,8 @@ PLAN = {"name": "basic", "rates": [
 class Company:
     """`shop` writes orders. `parcels` reads them and is behind, and asks for the refunds too."""
 
-    def __init__(self):
-        self.portal = portal = Portal(**{"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0,
-                                         "myelin.audit.enable": "true"})
+    def __init__(self, portal):
+        self.portal = portal
         self.shop, self.parcels = shop, parcels = Team(portal, "shop"), Team(portal, "parcels")
         answered(portal.administrator.call("PUT", f"prices/{datetime.now(UTC):%Y-%m}", {"plans": [PLAN]}))
         self.orders = shop.topic("orders", partitions=3, description="Every order once it is paid.", classification="personal")
@@ -60,9 +60,9 @@ class Company:
 
 @pytest.fixture(scope="module")
 def company():
-    company = Company()
-    yield company
-    company.portal.close()
+    settings = {"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0, "myelin.audit.enable": "true"}
+    with closing(Portal(**settings)) as portal:
+        yield Company(portal)
 
 
 @pytest.fixture(scope="module")

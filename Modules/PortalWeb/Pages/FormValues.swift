@@ -9,7 +9,7 @@ package struct FormValues: Sendable {
     /// Whether the browser asks for a preview, which must change nothing.
     package private(set) var isPreview = false
 
-    /// - Parameter text: As browsers encode forms: `a=1&b=two+words`. Of a name that is repeated, the first value counts.
+    /// - Parameter text: As browsers encode forms: `a=1&b=two+words`. Of a repeated name, the first value counts.
     package init(_ text: String) {
         for pair in text.split(separator: "&") {
             let sides = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map { side in
