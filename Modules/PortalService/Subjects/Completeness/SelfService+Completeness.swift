@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 package import Primitives
 package import Tenancy
 package import Usage
@@ -26,6 +27,16 @@ extension SelfService {
     ) async throws -> TopicAudit {
         let view = try await auditable(topic, in: environment, for: account)
         return try await audit(view, in: try AuditPeriod.times(from: from, to: to, at: .now), for: account)
+    }
+
+    /// Like `completeness`, for a page. It waits only briefly for a cluster that is not healthy.
+    package func promptCompleteness(
+        of topic: String, in environment: String?, from: String?, to: String?, for account: Account
+    ) async throws -> TopicAudit {
+        let cluster = try self.environment(environment)
+        return try await cluster.within(.seconds(cluster.health.state == .healthy ? 30 : 2)) {
+            try await completeness(of: topic, in: environment, from: from, to: to, for: account)
+        }
     }
 
     /// - Parameter topics: The names in the order of the flow, separated by commas or spaces.

@@ -19,7 +19,7 @@ extension PortalPages {
     @Sendable private func showCompleteness(_ visit: Visit) async throws -> PageAnswer {
         let (name, from) = (try visit.part("topic"), visit.values.filled("from") ?? "24h")
         let view = try await service.entry(of: name, in: visit.environment, for: visit.account)
-        let audit = try await service.completeness(
+        let audit = try await service.promptCompleteness(
             of: name, in: visit.environment, from: from, to: visit.values.filled("to"), for: visit.account)
         let environment = view.topic.environment
         let periods = [("1 hour", "1h"), ("24 hours", "24h"), ("7 days", "7d")].map {
