@@ -46,7 +46,6 @@ package struct RecordFilter: Sendable {
     package func matches(key: String?, value: String?, headers: [RecordHeader]) -> Bool {
         matches(headers: headers) { ($0 == .key ? key : value).map { SharedBytes($0) } }
     }
-
 }
 
 private struct KeyCondition: Sendable {
@@ -93,9 +92,9 @@ private struct FieldCondition: Sendable {
         let (name, value) = text.nameAndValue
         path = name.split(whereSeparator: ".[]".contains).map { $0.lowercased() }
         wanted = value.map { JSONValue(document: SharedBytes($0))?.stringValue ?? $0 }
-        wantedNumber = value.flatMap { JSONNumber(validating: $0) }
-        // 12.50 also finds 12.5, and a string may have its quotation marks escaped.
-        let word = wanted?.prefix { !".\"\\".contains($0) } ?? ""
+        wantedNumber = value.flatMap { JSONNumber(validating: $0.replacing(",", with: ".")) }
+        // 12.50 and 12,50 also find 12.5, and a string may have its quotation marks escaped.
+        let word = wanted?.prefix { !".,\"\\".contains($0) } ?? ""
         clue = Needle(word.isEmpty ? path.last ?? "" : String(word))
     }
 

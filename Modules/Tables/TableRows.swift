@@ -57,39 +57,6 @@ public struct TableRows {
             arguments: [kind, limit, count])
     }
 
-    /// Documents of one kind in which every word of `text` is a prefix of some word. Documents that match in their
-    /// first searched field come first. Further ranking would cost more than the search itself.
-    public func search(_ kind: String, _ text: String, atMost count: Int, from start: Int = 0) throws -> [String] {
-        guard let words = Self.query(text) else { return [] }
-        return try String.fetchAll(
-            database.cachedStatement(
-                sql: """
-                    SELECT rows.document FROM (
-                        SELECT rowid AS number FROM words WHERE words MATCH :title
-                        UNION ALL
-                        SELECT rowid FROM words
-                        WHERE words MATCH :words AND rowid NOT IN (SELECT rowid FROM words WHERE words MATCH :title)
-                    ) AS found CROSS JOIN rows ON rows.number = found.number
-                    WHERE rows.kind = :kind LIMIT :count OFFSET :start
-                    """),
-            arguments: ["title": "title : (\(words))", "words": words, "kind": kind, "count": count, "start": start])
-    }
-
-    /// Like the plain search, but only among documents whose field `member` equals `value`, and sorted by id.
-    public func search(
-        _ kind: String, _ text: String, where member: String, is value: String, atMost count: Int, from start: Int = 0
-    ) throws -> [String] {
-        guard let words = Self.query(text) else { return [] }
-        return try String.fetchAll(
-            database.cachedStatement(
-                sql: """
-                    SELECT document FROM rows WHERE kind = :kind AND \(Self.expression(of: member)) = :value
-                    AND number IN (SELECT rowid FROM words WHERE words MATCH :words)
-                    ORDER BY id LIMIT :count OFFSET :start
-                    """),
-            arguments: ["words": words, "kind": kind, "value": value, "count": count, "start": start])
-    }
-
     /// Builds a prefix query for the words of `text`. Each is quoted, so that none is read as a query operator.
     static func query(_ text: String) -> String? {
         let words = text.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }

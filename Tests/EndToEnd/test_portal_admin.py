@@ -94,6 +94,8 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     portal.node.myelin("topic", "create", "legacy")
     plan = {"name": "basic", "rates": [{"meter": "bytesIn", "tiers": [{"from": 0, "price": "1000"}]}]}
     answered(admin.call("PUT", f"prices/{time.strftime('%Y-%m', time.gmtime())}", {"plans": [plan]}))
+    slip = admin.call("PUT", "policies/small", {"topics": f"{shop.name.upper()}.*", "rules": {"partitions": "1..2"}})
+    assert (slip.status_code, slip.json()["field"]) == (422, "topics")
     assert admin.call("PUT", "policies/small", {"topics": f"{shop.name}.*", "rules": {"partitions": "1..2"}}).ok
     checkout, daily = shop.application("checkout"), reports.application("daily")
     shop.grant(daily, orders)

@@ -167,6 +167,22 @@ def test_odd_records_show_sensibly_and_uncommitted_ones_not_at_all(portal):
     producer.abort_transaction(30)
 
 
+def test_a_test_record_follows_its_key(portal):
+    team = Team(portal, partitions=3)
+    producer = Producer(team.key["clientConfig"])
+    for partition in range(3):
+        producer.produce(team.topic, "open", f"order-{7 + partition}", partition=2)
+    assert producer.flush(30) == 0
+    assert eventually(lambda: len(found(team)) == 3)
+
+    def send(**body):
+        return team.account.post(f"topics/{team.topic}/records", body)
+
+    assert [send(key=f"order-{number}", isTombstone=True).json()["partition"] for number in (7, 8, 9)] == [2, 2, 2]
+    assert send(key="order-7", value="open", partition=1).json()["partition"] == 1
+    assert problem(send(value="open", partition=3), 422)["field"] == "partition"
+
+
 def test_a_search_crosses_large_records_and_the_gaps_of_compaction(portal, browse):
     """Many small records come last, so the scan backward guesses far too many of the large ones for its next step."""
     team = Team(portal, settings={"cleanup.policy": "compact", "segment.ms": "1", "min.cleanable.dirty.ratio": "0"})

@@ -123,6 +123,14 @@ def test_somebody_of_the_provider_signs_in(portal, provider):
     assert browser.post(f"{portal.address}/api/v1/tenants", json={"name": "bobs"}).status_code == 401
 
 
+@pytest.mark.parametrize("wanted, reached", [("/topics/a.b?key=c%3Bd", "/topics/a.b?key=c%3Bd"), ("//other.example", "/")])
+def test_a_sign_in_leads_back_to_the_page_that_asked_for_it(portal, provider, wanted, reached):
+    browser = requests.Session()
+    url = browser.get(f"{portal.address}/sign-in/provider", params={"next": wanted}, allow_redirects=False).headers["location"]
+    answer = browser.get(provider.confirm(url, email="Bob@example.com", name="Bob"), allow_redirects=False)
+    assert answer.headers["location"] == reached
+
+
 @pytest.mark.parametrize("claims", [
     {"nonce": "another"}, {"aud": "another"}, {"iss": "https://another.example"}, {"exp": 1}, {"email_verified": False},
     {"email": None}])

@@ -110,6 +110,7 @@ struct RecordFilterTests {
         arguments: [
             ("id=7", true), ("id=70", false), ("sum=12.50", true), ("to.city = köln", true), ("city=Köln", true),
             ("items.sku=A-1", true), ("items.sku=A", false), ("to.sku=A-1", false), ("to.city", true), ("from", false),
+            ("sum=12,5", true),
         ])
     func fields(field: String, isFound: Bool) { #expect(matches(RecordFilter(field: field)) == isFound) }
 

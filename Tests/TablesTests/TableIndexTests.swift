@@ -62,9 +62,9 @@ struct TableIndexTests {
                 [
                     try rows.documents("thing", where: "owner", is: "ann").count,
                     try rows.documents("thing", where: "size", upTo: 3).count,
-                    try rows.search("thing", "apf gru", atMost: 9).count,
-                    try rows.search("thing", "kir", where: "owner", is: "bob", atMost: 9).count,
-                    try rows.search("thing", #"" OR * NEAR("#, atMost: 9).count,
+                    try rows.ids("thing", containing: "apf gru").count,
+                    try rows.ids("thing", containing: "kir apf").count,
+                    try rows.ids("thing", containing: #"" OR * NEAR("#).count,
                     try rows.documents("thing", where: "owner", is: "ann' OR ''='").count,
                     try rows.documents("thing", atMost: 2, from: 2).count,
                 ]
@@ -84,7 +84,7 @@ struct TableIndexTests {
             ]
             try await index.apply(rows, upTo: Offset(8), isComplete: true, at: Timestamp(Self.hour))
             let found = try await index.read { rows in
-                try ["apfel", "birnen", "kirschen", "pflaumen"].map { try rows.search("thing", $0, atMost: 9).count }
+                try ["apfel", "birnen", "kirschen", "pflaumen"].map { try rows.ids("thing", containing: $0).count }
             }
             #expect(found == [0, 0, 1, 1])
             #expect(try await ids(index) == ["a", "c"])

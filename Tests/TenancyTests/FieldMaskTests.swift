@@ -67,6 +67,8 @@ struct FieldMaskTests {
             keys.map { mask.showing(key: .undecoded(Array($0.utf8)), value: value).key }
                 == ["order-7", "•••", "•••", "•••", "•••"])
         #expect(mask.showing(key: .undecoded(Array("order-7".utf8)), value: nil).key == "•••")
+        let phone = FieldMask.Content.decoded(["card": "+1 555 1234"])
+        #expect(mask.showing(key: .undecoded(Array("caller-5551234".utf8)), value: phone).key == "•••")
     }
 
     @Test("a field of a schema is hidden with the field around it")

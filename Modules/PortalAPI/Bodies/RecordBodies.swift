@@ -63,13 +63,16 @@ package struct NewRecord: APIBody {
     package var headers: [String: String]?
     /// Sends a record without a value, which deletes its key in a compacted topic.
     package var isTombstone: Bool?
+    /// Nil for the partition that has the key already, or else the one that its hash gives.
+    package var partition: Int32?
 
-    package init(key: String?, value: String?, headers: [String: String]?, isTombstone: Bool? = nil) {
-        (self.key, self.value, self.headers, self.isTombstone) = (key, value, headers, isTombstone)
+    package init(key: String?, value: String?, headers: [String: String]?, isTombstone: Bool?, partition: Int32?) {
+        (self.key, self.value, self.headers) = (key, value, headers)
+        (self.isTombstone, self.partition) = (isTombstone, partition)
     }
 
     package static let example = NewRecord(
-        key: "4711", value: #"{"amount": 12}"#, headers: ["trace": "7f3a"], isTombstone: false)
+        key: "4711", value: #"{"amount": 12}"#, headers: ["trace": "7f3a"], isTombstone: false, partition: 0)
 }
 
 /// Where a record was stored.

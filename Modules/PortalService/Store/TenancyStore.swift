@@ -109,20 +109,6 @@ package struct StoredRows: Rows {
             .map { try Self.decode(type, $0) }
     }
 
-    /// Rows that contain a word starting with each word of `text`. Matches in the name come first.
-    package func search<R: Row>(
-        _ type: R.Type, _ text: String, where filter: (member: String, value: String)? = nil, from start: Int = 0,
-        atMost count: Int
-    ) throws -> [R] {
-        let documents =
-            if let filter {
-                try rows.search(R.kind, text, where: filter.member, is: filter.value, atMost: count, from: start)
-            } else {
-                try rows.search(R.kind, text, atMost: count, from: start)
-            }
-        return try documents.map { try Self.decode(type, $0) }
-    }
-
     private static func decode<R: Row>(_ type: R.Type, _ document: String) throws -> R {
         try JSONDecoder().decode(type, from: Data(document.utf8))
     }

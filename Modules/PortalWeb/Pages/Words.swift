@@ -74,8 +74,8 @@ package enum Words {
         return (number < 0 ? "−" : "") + String(digits)
     }
 
-    /// Reads a number as people type it: `1,240.50`, `1.240,5` or `1 240 EUR`. A comma before exactly three digits
-    /// separates thousands, and so does a point unless the number may have three decimals.
+    /// Reads a number as people type it: `1,240.50`, `1.240,5` or `1 240 EUR`. A mark before exactly three digits
+    /// separates thousands, unless the number may have three decimals. Then a point is decimal, and `1,000` is refused.
     ///
     /// - Returns: The number times ten to the power of `digitCount`; nil if it is negative or has more decimals.
     package static func number(_ text: String, digitCount: Int, unit: String) -> Int64? {
@@ -83,7 +83,9 @@ package enum Words {
         var fraction: Substring = ""
         if let mark = whole.lastIndex(where: ".,".contains) {
             let digits = whole[mark...].dropFirst()
-            if digits.count != 3 || (whole[mark] == "." && digitCount >= 3) {
+            let isOnlyMark = whole.count(where: ".,'’".contains) == 1
+            if digits.count == 3, digitCount >= 3, whole[mark] == ",", isOnlyMark, whole[..<mark] != "0" { return nil }
+            if digits.count != 3 || digitCount >= 3 && (whole[mark] == "." || isOnlyMark) {
                 guard !digits.isEmpty, !whole[..<mark].contains(whole[mark]) else { return nil }
                 (whole, fraction) = (whole[..<mark], digits)
             }

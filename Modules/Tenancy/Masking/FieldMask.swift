@@ -98,7 +98,10 @@ package struct FieldMask: Sendable {
             guard !hidden.isEmpty, !word.isEmpty, !number.isEmpty, number.allSatisfy(\.isNumber) else { return false }
             return !hidden.contains { text in
                 let folded = text.lowercased().filter { $0.isLetter || $0.isNumber }
-                return folded == word || folded == number || folded.contains(word + number)
+                // A long number gives a masked one away also without its prefix or its last digits.
+                let overlaps =
+                    min(folded.count, number.count) > 4 && (folded.contains(number) || number.contains(folded))
+                return folded == word || folded == number || folded.contains(word + number) || overlaps
             }
         }
 

@@ -45,9 +45,9 @@ extension Draft {
     ) throws -> Webhook {
         try self.tenant(tenant, for: account, as: .admin)
         let url = try text(url, "url", countMax: 1_000, example: "https://example.com/hooks")
-        guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
+        guard ["https://", "http://"].contains(where: url.lowercased().hasPrefix) else {
             throw TenancyRefusal.invalid(
-                field: "url", "has to begin with https://", validValue: "https://example.com/hooks")
+                field: "url", "has to begin with https:// or http://", validValue: "https://example.com/hooks")
         }
         guard try all(Webhook.self, where: "tenant", is: tenant).count < 10 else {
             throw TenancyRefusal.conflict("tenant '\(tenant)' has 10 webhooks: remove one before")

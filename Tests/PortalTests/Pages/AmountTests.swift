@@ -11,11 +11,13 @@ struct AmountTests {
         arguments: ["1240.50", "1240,5", "1,240.50", "1.240,50", " 1 240,50 eur", "EUR 1'240.5", "1,240.50 EUR"])
     func typed(text: String) { #expect(Words.number(text, digitCount: 2, unit: "EUR") == 124_050) }
 
-    @Test("three digits after a separator are thousands, unless a point may have three decimals")
+    @Test("three digits after a separator are thousands, unless the number may have three decimals")
     func thousands() {
         #expect(Words.number("1,000", digitCount: 2, unit: "EUR") == 100_000)
         #expect(Words.number("1.000", digitCount: 2, unit: "EUR") == 100_000)
         #expect(Words.number("1.000", digitCount: 3, unit: "KWD") == 1_000)
+        #expect(Words.number("0,005", digitCount: 3, unit: "KWD") == 5)
+        #expect(Words.number("1,000", digitCount: 3, unit: "KWD") == nil)
         #expect(Words.number("1,000,000", digitCount: 0, unit: "JPY") == 1_000_000)
     }
 

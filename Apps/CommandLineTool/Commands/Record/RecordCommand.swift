@@ -153,6 +153,9 @@ struct RecordSend: ParsableCommand, PortalCommand {
     @Flag(help: "Sends no value, which deletes the key in a compacted topic.")
     var tombstone = false
 
+    @Option(help: "The partition. Without it, the one that has the key already, or else the one of its hash.")
+    var partition: Int32?
+
     @OptionGroup var portalOptions: PortalOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
@@ -166,7 +169,7 @@ struct RecordSend: ParsableCommand, PortalCommand {
             }
             headers[name] = String(text.dropFirst(name.count + 1))
         }
-        let record = NewRecord(key: key, value: value, headers: headers, isTombstone: tombstone)
+        let record = NewRecord(key: key, value: value, headers: headers, isTombstone: tombstone, partition: partition)
         let sent: Verbatim<SentRecord> = try await portal.call(topic.call(.post, "records", body: record))
         try context.show(sent, as: outputOptions.output)
     }

@@ -26,6 +26,14 @@ extension SelfService {
         guard !edit.rules.isEmpty else {
             throw TenancyRefusal.invalid(field: "rules", "needs at least one rule", validValue: "partitions=1..12")
         }
+        // The names of teams have only small letters, so `Shop.*` is most likely a slip.
+        if let topics = edit.topics, topics != topics.lowercased() {
+            let existing = try await self.environment(environment).admin.topics()
+            guard existing.contains(where: { $0.name.hasPrefix(topics.prefix { $0 != "*" }) }) else {
+                throw TenancyRefusal.invalid(
+                    field: "topics", "has capital letters, and covers no topic", validValue: topics.lowercased())
+            }
+        }
         let policy = Admin.TopicPolicy.with {
             ($0.name, $0.topics) = (name, edit.topics ?? "")
             $0.rules = edit.rules.sorted { $0.key < $1.key }.map { subject, constraint in

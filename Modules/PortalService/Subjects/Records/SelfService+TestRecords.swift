@@ -78,7 +78,8 @@ extension SelfService {
     package func send(
         _ new: NewRecord, to name: String, in environment: String? = nil, by account: Account
     ) async throws -> SentRecord {
-        let topic = try await currentEntry(of: name, in: environment, for: account).topic
+        let view = try await currentEntry(of: name, in: environment, for: account)
+        let topic = view.topic
         try await requireSender(to: topic, account)
         guard (new.value == nil) == (new.isTombstone == true) else {
             let rule = new.value == nil ? "is needed, unless the record is a tombstone" : "cannot be in a tombstone"
@@ -90,10 +91,22 @@ extension SelfService {
         }
         let headers = (new.headers ?? [:]).sorted { $0.key < $1.key }
         let record = ProducerRecord(
-            topic: name, key: try bytes(new.key, .key), value: try bytes(new.value, .value),
+            topic: name, partition: try await partition(for: new, in: view, by: account).map { PartitionIndex($0) },
+            key: try bytes(new.key, .key), value: try bytes(new.value, .value),
             headers: headers.map { RecordHeader(key: SharedBytes($0), value: SharedBytes($1)) })
         let position = try await self.environment(topic.environment).produce(record)
         return SentRecord(partition: position.partition.partition.rawValue, offset: position.offset?.rawValue ?? -1)
+    }
+
+    /// Kafka's clients hash keys in different ways, so a record follows the latest one of its key.
+    ///
+    /// - Returns: Nil if one scan does not find the key, or the account may not read the topic.
+    private func partition(for new: NewRecord, in view: TopicView, by account: Account) async throws -> Int32? {
+        guard new.partition == nil, let key = new.key, view.showsRecords else { return new.partition }
+        var query = RecordQuery()
+        (query.key, query.count) = (key, 1)
+        let scan = RecordScan(of: view.topic, query, registry: try registry(of: view.topic, for: account))
+        return try await scan.run().records.first?.partition
     }
 }
 
@@ -102,7 +115,11 @@ extension ClusterEnvironment {
         var settings = ProducerSettings()
         (settings.deliveryMillisecondsMax, settings.requestMilliseconds) = (10_000, 5_000)
         // The key's partition depends on how many the topic has now.
-        _ = try await client.partitions(of: record.topic, withinMilliseconds: RecordScan.callMilliseconds)
+        let count = try await client.partitions(of: record.topic, withinMilliseconds: RecordScan.callMilliseconds).count
+        if let partition = record.partition, !(0..<count).contains(Int(partition.rawValue)) {
+            throw TenancyRefusal.invalid(
+                field: "partition", "has to be a number from 0 to \(count - 1)", validValue: "0")
+        }
         let producer = Producer(client, settings: settings)
         do throws(ClientError) {
             let position = try await producer.produce(record)

@@ -62,7 +62,8 @@ extension PortalPages {
             ],
             submit: "Sign in")
         return Door(
-            form: form, next: Self.safe(values["next"]), hasProvider: identity.hasProvider, question: "New here?",
+            form: form, next: Self.safe(values["next"]), hasProvider: identity.hasProvider,
+            providerHref: PagePath.providerSignIn.with("next", Self.safe(values["next"])), question: "New here?",
             other: service.allowsRegistration ? "Make an account" : nil,
             otherHref: PagePath.register.with("next", Self.safe(values["next"])), forgottenHref: .forgottenPassword,
             remark: values["next"].hasPrefix("\(PagePath.invitation)?")

@@ -8,6 +8,7 @@ internal import Logging
 internal import PortalService
 internal import Telemetry
 internal import Text
+internal import Transport
 
 /// Sign-in through an identity provider: the browser goes there and comes back with a code (RFC 6749, 7636).
 ///
@@ -39,16 +40,18 @@ struct ProviderSignIn: Sendable {
             ])
         }
         var response = Response.redirect(to: url)
-        response.setCookie(
-            identity.cookie(cookieName, [state, nonce, verifier].joined(separator: "."), maxAge: Self.minutes * 60))
+        // A browser drops a cookie of more than 4 kB, and the sign-in with it.
+        let next = FormValues(request.uri.query ?? "")["next"].formEncoded
+        let remembered = [state, nonce, verifier] + (next.isEmpty || next.count > 3_000 ? [] : [next])
+        response.setCookie(identity.cookie(cookieName, remembered.joined(separator: "."), maxAge: Self.minutes * 60))
         return response
     }
 
     private func end(_ request: Request, _ context: PortalContext) async throws -> Response {
         RequestTrail.note { $0.isSignIn = true }
-        let remembered = request.cookies[cookieName]?.value.split(separator: ".").map(String.init) ?? []
+        let remembered = request.cookies[cookieName]?.value.split(separator: ".", maxSplits: 3).map(String.init) ?? []
         let query = request.uri.queryParameters
-        guard remembered.count == 3, let state = query["state"],
+        guard remembered.count >= 3, let state = query["state"],
             constantTimeEqual(state.utf8, remembered[0].utf8)
         else { throw HTTPError(.badRequest, message: "the sign-in was broken off, or took too long: begin it again") }
         let person = try await asking {
@@ -60,7 +63,8 @@ struct ProviderSignIn: Sendable {
                 code: String(code), verifier: remembered[2], nonce: remembered[1], redirectURL: redirectURL)
         }
         let account = try await identity.service.signIn(person)
-        var response = Response.redirect(to: .home)
+        let next = remembered.dropFirst(3).first?.percentDecoded.flatMap(PortalPages.safe)
+        var response = Response.redirect(to: next ?? "\(PagePath.home)")
         response.setCookie(try await identity.session(of: account))
         response.setCookie(identity.cookie(cookieName, "", maxAge: 0))
         return response

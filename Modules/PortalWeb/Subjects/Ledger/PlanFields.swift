@@ -73,11 +73,8 @@ extension Rate.Tier {
     /// Reads `0.04` or `1000: 0.03`.
     fileprivate init?(_ text: Substring, in currency: Currency) {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-        // A price often has three decimal places, which `Words.number` would take for a group of thousands.
-        let written = parts[parts.count - 1].filter { !$0.isWhitespace }
-        let number = written.hasPrefix("0,") ? "0.\(written.dropFirst(2))" : written
         guard let from = parts.count > 1 ? Words.number(parts[0], digitCount: 0, unit: "") : 0,
-            let billionths = Words.number(number, digitCount: 9, unit: "\(currency)"),
+            let billionths = Words.number(parts[parts.count - 1], digitCount: 9, unit: "\(currency)"),
             let price = UnitPrice(
                 "\(billionths / 1_000_000_000).\(String(billionths % 1_000_000_000 + 1_000_000_000).dropFirst())")
         else { return nil }

@@ -24,7 +24,8 @@ extension PortalPages {
         let (key, value) = (values.exactly("key") ?? "", values.exactly("value") ?? "")
         let new = NewRecord(
             key: key.isEmpty ? nil : key, value: value.isEmpty ? nil : value,
-            headers: try Self.headers(values["headers"]), isTombstone: values.filled("tombstone") != nil)
+            headers: try Self.headers(values["headers"]), isTombstone: values.filled("tombstone") != nil,
+            partition: try values.filled("partition").map { try RecordQuery.number($0, "partition") })
         let sent = try await service.send(new, to: topic.name, in: topic.environment, by: visit.account)
         guard view.showsRecords else {
             let sentence = "Your record was stored at offset \(sent.offset) of partition \(sent.partition)."
@@ -41,13 +42,16 @@ extension PortalPages {
             schemas[part].map { "JSON that fits version \($0.version.number) of the schema, by which it is encoded." }
         }
         let key = FormField.name(
-            "key", "Key", values, help: help(.key) ?? "It decides the partition.", isOptional: true)
+            "key", "Key", values, help: help(.key) ?? "It is sent as text.", isOptional: true)
         var value = FormField.long(
             "value", "Value", values, help: help(.value) ?? "It is sent as text.", isOptional: true)
         (value.isCode, value.rowCount) = (true, min(max(value.value.count(where: \.isNewline) + 2, 6), 20))
         var headers = FormField.long(
             "headers", "Headers", values, help: "One in each line: name=value", isOptional: true)
         (headers.isCode, headers.rowCount) = (true, 2)
+        let partition = FormField.name(
+            "partition", "Partition", values,
+            help: "Empty: the one that has the key already, or else the one of its hash.", isOptional: true)
         let tombstone = FormField.checkbox(
             "tombstone", "Send a tombstone", isOn: values.filled("tombstone") != nil,
             help: "A record without a value. In a compacted topic it deletes its key.")
@@ -55,7 +59,7 @@ extension PortalPages {
             heading: "Send a test record",
             intro: "Every consumer of \(topic.name) in \(topic.environment) gets it, and it cannot be taken back.",
             action: href(.newRecord(in: topic.name), in: topic.environment), csrf: visit.session.csrfToken,
-            groups: [FormView.Group(fields: [key, value, headers, tombstone])], submit: "Send the record",
+            groups: [FormView.Group(fields: [key, value, headers, partition, tombstone])], submit: "Send the record",
             cancelHref: href(.records(of: topic.name), in: topic.environment), isPart: true)
     }
 
