@@ -10,6 +10,8 @@ package struct AuditFilter: Sendable {
     private static let skewMilliseconds: Int64 = 60_000
 
     private let user: NamePattern?
+    /// An email address matches in any letter case, as it does at sign-in.
+    private let isEmail: Bool
     private let isOfPortal: Bool
     private let resource: NamePattern?
     private let action: String?
@@ -22,7 +24,9 @@ package struct AuditFilter: Sendable {
         until: Timestamp?
     ) {
         // Names are stored escaped.
-        self.user = user.map { NamePattern(AuditText.escaped($0)) }
+        let name = user.map { AuditText.escaped($0) }
+        isEmail = name?.contains("@") == true
+        self.user = (isEmail ? name?.lowercased() : name).map { NamePattern($0) }
         self.resource = resource.map { NamePattern(AuditText.escaped($0)) }
         (self.isOfPortal, self.action, self.outcome) = (isOfPortal, action?.lowercased(), outcome)
         (self.since, self.until) = (since, until)
@@ -41,9 +45,9 @@ package struct AuditFilter: Sendable {
         if let resource, !entry.resources.contains(where: { resource.matches($0) }) { return false }
         guard let user else { return true }
         let actor = entry.actor.user
-        return user.matches(actor.name) || user.matches("\(actor.type):\(actor.name)")
-            || actor.uid.map(user.matches) == true
-            || entry.resources.contains { ["user", "account"].contains($0.type) && user.matches($0.name) }
+        func matches(_ name: String) -> Bool { user.matches(isEmail ? name.lowercased() : name) }
+        return matches(actor.name) || matches("\(actor.type):\(actor.name)") || actor.uid.map(matches) == true
+            || entry.resources.contains { ["user", "account"].contains($0.type) && matches($0.name) }
     }
 }
 

@@ -73,6 +73,7 @@ extension Draft {
     /// Removes the row of a topic that the cluster no longer has, and ends its grants, requests and retirement.
     public mutating func uncatalogTopic(_ name: String, in environment: String) throws {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else { return }
+        try keepMasks(of: topic)
         delete(topic)
         try endAccess(to: topic, because: "the topic was deleted", by: nil)
         try endRetirement(of: topic, because: "it was deleted by other means, so there is nothing to retire")

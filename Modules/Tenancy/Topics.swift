@@ -5,6 +5,8 @@ public import Primitives
 /// The portal's record of a topic: its owner, its description and its desired configuration.
 public struct OwnedTopic: ProvisionedRow {
     public static let kind = "topic"
+    /// The setting that names the topic for records that do not fit the schema.
+    public static let deadLetterSetting = "myelin.schema.dead.letter.topic"
 
     /// How sensitive the topic's data is.
     public enum Classification: String, Codable, CaseIterable, Sendable {
@@ -158,12 +160,14 @@ extension Draft {
                 environment: environment, name: name, tenant: tenant, description: "", state: .ready,
                 createdBy: account.email, createdAt: now)
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
-        if topic.tenant != tenant { try endRetirement(of: topic, because: "its owner has changed") }
+        let former = topic.tenant
+        if former != tenant { try endRetirement(of: topic, because: "its owner has changed") }
         topic.give(to: tenant)
         topic.settings["myelin.owner"] = nil
         topic.description = try text(description, "description", countMax: 1_000, example: "", isOptional: true)
         put(topic)
         try passAccess(to: topic)
+        if former != tenant { try tellOwners(of: topic, takenFrom: former, by: account) }
         return topic
     }
 
@@ -198,6 +202,7 @@ extension Draft {
     /// Like `deleteTopic`, for a caller that has checked the account's role.
     mutating func remove(_ topic: OwnedTopic, by account: Account?) throws -> OwnedTopic {
         var topic = topic
+        try keepMasks(of: topic)
         topic.ask(for: .removing)
         put(topic)
         try endAccess(to: topic, because: "the topic was deleted", by: account)

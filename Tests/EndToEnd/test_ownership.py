@@ -101,7 +101,10 @@ def test_a_transfer_is_made_on_the_page_shows_on_the_applications_and_outlasts_a
     pay, shop = Team(portal, "pay"), Team(portal, "shop")
     former, new, topic = pay.application("app"), shop.application("app"), pay.topic("gift")
     pages = Pages(portal.address, portal.administrator)
-    pages.submit(f"/topics/{topic}/edit", f"/topics/{topic}/owner", team=shop.name)
+    assert f"<li>{former.name}</li>" in pages.text(f"/topics/{topic}/edit")
+    pages.submit(f"/topics/{topic}/edit", f"/topics/{topic}/owner", team=shop.name.upper())
+    for team in (pay, shop):
+        assert [one["about"] for one in team.get("notices")["items"] if one["type"] == "owner.changed"] == [topic]
     for application, right in ((former, f"only as {shop.name} grants it"), (new, "write and read")):
         assert re.search(rf"{topic}</bdi></a></th>\s*<td[^>]*><bdi>{right}", pages.text(f"/applications/{application.name}"))
 

@@ -154,6 +154,20 @@ def test_forms_sign_ins_and_refusals_are_in_the_audit_log(portal):
         ("POST /api/v1/accounts", "done"), ("Login", "done"), ("Login", "failed"), ("POST /teams/new", "done"),
         ("POST /teams/new", "failed"), ("GET /accounts", "denied"), ("PATCH /api/v1/accounts/{account}", "done")}
     until(lambda: {(one["activity_name"], one["status_code"]) for one in portal.audit("--user", account.email)} == expected)
+    failures = portal.audit("--user", account.email.upper(), "--outcome", "failed")
+    (refused,) = [one for one in failures if one["activity_name"] == "POST /teams/new"]
+    assert refused["status_detail"].startswith("form refused")
+
+
+def test_the_audit_log_has_the_values_of_a_change_and_no_false_failure(portal):
+    account, topic = portal.account(), "valued.orders"
+    assert account.post("tenants", {"name": "valued"}).ok
+    assert account.post("tenants/valued/topics", {"name": "orders", "maskedFields": ["email"]}).ok
+    assert account.call("PATCH", f"topics/{topic}", {"maskedFields": [], "partitions": 24}).ok
+    entries = portal.audit("--resource", topic)
+    (change,) = [one for one in entries if one["activity_name"].startswith("PATCH")]
+    assert "masks changed from [email] to []" in change["status_detail"] and "partitions=24" in change["status_detail"]
+    assert "failed" not in [one["status_code"] for one in entries]
 
 
 @pytest.mark.parametrize("setting", [

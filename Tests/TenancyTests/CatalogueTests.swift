@@ -58,6 +58,51 @@ struct CatalogueTests {
         #expect(try world.topic("pay.orders")?.maskedFields == ["email"])
     }
 
+    @Test("dead letters keep the masks of a topic that is deleted and made again", arguments: [true, false])
+    func masksOfDeadLetters(isDeletedInPortal: Bool) throws {
+        var world = try TenancyWorld.provisioned()
+        let admin = try world.account(.admin)
+        func masks() throws -> [String] { try world.rows.masksOfDeadLetters(from: "pay.orders", in: "production") }
+        var edit = TopicEdit()
+        edit.maskedFields = ["email"]
+        _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
+        if isDeletedInPortal {
+            let topic = try world.rows.decide { try $0.deleteTopic("pay.orders", in: "production", by: admin) }
+            _ = try world.rows.decide { try $0.confirm(topic) }
+        } else {
+            try world.see("pay.orders", id: nil)
+        }
+        #expect(try world.topic("pay.orders") == nil)
+        #expect(try masks() == ["email"])
+
+        var plan = TopicPlan(name: "orders")
+        plan.maskedFields = ["phone"]
+        _ = try world.rows.decide { try $0.createTopic(plan, of: "pay", in: "production", by: admin) }
+        try world.see("pay.orders", id: 20)
+        #expect(try masks() == ["email", "phone"])
+    }
+
+    @Test("both teams hear of a change of owner, and of a dead-letter topic that stays behind")
+    func transferNotices() throws {
+        var world = try TenancyWorld.provisioned()
+        let admin = try world.account(.admin)
+        func texts(for person: TenancyWorld.Person) throws -> [String] {
+            let notices = try world.rows.notices(for: try world.account(person), at: Timestamp(2_000))
+            return notices.filter { $0.type == .ownerChanged }.map(\.text)
+        }
+        var edit = TopicEdit()
+        edit.settings = [OwnedTopic.deadLetterSetting: "pay.refunds"]
+        _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
+        try world.give("pay.orders", to: "pay")
+        #expect(try texts(for: .viewer).isEmpty)
+
+        try world.give("pay.orders", to: "web")
+        let text = try #require(try texts(for: .viewer).first)
+        #expect(try texts(for: .stranger) == [text])
+        #expect(text.contains("has given pay.orders to the team web. The applications of pay can no longer"))
+        #expect(text.contains("dead-letter topic pay.refunds does not belong to web"))
+    }
+
     @Test("the name decides on the owner before the setting does", arguments: ["pay.x", "__debezium-heartbeat.pay.db"])
     func nameWins(name: String) throws {
         var world = try TenancyWorld.provisioned()

@@ -35,14 +35,7 @@ struct BodyReader<Body: APIBody>: Sendable {
             throw Problem(.badRequest, "the body is not valid JSON: \(error)")
         }
         if case .object(let members) = value {
-            AuditedRequests.note(
-                fields: members.map { member in
-                    switch member.value {
-                    case .string(let text): (member.name, text)
-                    case .boolean(let truth): (member.name, "\(truth)")
-                    default: (member.name, nil)
-                    }
-                })
+            AuditedRequests.note(fields: members.map { ($0.name, $0.value.stringValue ?? $0.value.text) })
         }
         if let error = schema.validate(value).first { throw problem(error, value) }
         do {

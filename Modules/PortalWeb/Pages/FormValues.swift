@@ -44,7 +44,7 @@ package struct FormValues: Sendable {
     }
 
     /// The fields that were not left empty, sorted by name.
-    var filledFields: [(name: String, value: String?)] {
+    var filledFields: [(name: String, value: String)] {
         values.keys.sorted().compactMap { name in filled(name).map { (name, $0) } }
     }
 

@@ -2,6 +2,7 @@
 
 internal import HTTPTypes
 internal import Hummingbird
+internal import Ledger
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -14,23 +15,31 @@ struct AuditedRequests: RouterMiddleware {
 
     private static let resourceCountMax = 20
     private static let textLengthMax = 200
+    /// Leaves room for the plans of a price book.
+    private static let detailLengthMax = 3_000
     /// Rows that only the portal itself can make sense of.
-    private static let unnamedKinds: Set = ["keyed", "link", "message", "milestone", "tenure"]
-    /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
-    private static let shownFields: Set = [
-        "application", "classification", "environment", "isDisabled", "isPlatformAdmin", "name", "operation", "plan",
-        "role", "team", "tenant",
+    private static let unnamedKinds: Set = [
+        "books", "former-address", "former-masks", "keyed", "link", "lost-topic", "mail", "message", "milestone",
+        "notice", "resending", "schema-bookmark", "tenure", "topic-fields",
     ]
+    /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
+    private static let shownFields = priceFields.union([
+        "application", "classification", "cleanup.policy", "environment", "isDisabled", "isPlatformAdmin",
+        "maskedFields", "name", "operation", "partitions", "plan", "retention.ms", "role", "team", "tenant", "to",
+        "topic",
+    ])
+    private static let priceFields = Set(Meter.allCases.flatMap { [$0.rawValue, $0.unitField] })
+        .union(["currency", "from", "minimum", "mode", "month", "plans"])
 
     let service: SelfService
     /// The tool that an agent has called. Its request is recorded even if it only reads.
     var tool: String?
 
-    /// Notes the fields of a request's body; nil stands for a value that is neither text nor a truth value.
-    static func note(fields: [(name: String, value: String?)]) {
+    /// Notes the fields of a request's body.
+    static func note(fields: [(name: String, value: String)]) {
         let texts = fields.filter { $0.name != "csrf" }.prefix(resourceCountMax).map { name, value in
-            guard let value, shownFields.contains(name) else { return short(name) }
-            return "\(name)=\(short(value))"
+            guard shownFields.contains(name) else { return short(name) }
+            return "\(name)=\(short(value, to: detailLengthMax))"
         }
         RequestTrail.note { $0.fields = texts }
     }
@@ -49,9 +58,10 @@ struct AuditedRequests: RouterMiddleware {
             action.personID = facts.account.map { "\($0.email)/\($0.createdAt.rawValue)" } ?? ""
             action.resources = resources(context.parameters, facts.rows)
             let environment = request.uri.queryParameters["environment"].map { "environment=\(Self.short($0))" }
-            action.detail =
-                ([facts.isSignIn ? call : nil, "status \(status)", environment].compactMap(\.self) + facts.fields)
-                .joined(separator: ", ")
+            // A form that is refused is shown again, with the status of any page.
+            let answer = outcome != .done && status == 200 ? Self.words(for: facts.refusal) : "status \(status)"
+            let parts = [facts.isSignIn ? call : nil, answer, environment].compactMap(\.self) + facts.fields
+            action.detail = Self.short(parts.joined(separator: ", "), to: Self.detailLengthMax)
             await service.auditLog.write(action)
         }
         return try result.get()
@@ -83,7 +93,13 @@ struct AuditedRequests: RouterMiddleware {
         return Array((named + changed).filter { seen.insert($0).inserted }.prefix(Self.resourceCountMax))
     }
 
-    private static func short(_ text: some StringProtocol) -> String {
-        String(String.UnicodeScalarView(text.unicodeScalars.prefix(textLengthMax)))
+    /// Leaves out the refusal's message, which may quote what was typed.
+    private static func words(for refusal: TenancyRefusal?) -> String {
+        guard case .invalid(let field, _, _)? = refusal else { return "form refused" }
+        return "form refused at \(short(field))"
+    }
+
+    private static func short(_ text: some StringProtocol, to lengthMax: Int = textLengthMax) -> String {
+        String(String.UnicodeScalarView(text.unicodeScalars.prefix(lengthMax)))
     }
 }

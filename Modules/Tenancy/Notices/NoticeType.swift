@@ -15,6 +15,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
     public static let budgetExceeded = Self(rawValue: "budget.exceeded")
     public static let objectiveMissed = Self(rawValue: "objective.missed")
     public static let retirementChanged = Self(rawValue: "retirement.changed")
+    public static let ownerChanged = Self(rawValue: "owner.changed")
     public static let groupStalled = Self(rawValue: "group.stalled")
     public static let schemaBreaking = Self(rawValue: "schema.breaking")
     public static let clusterUnhealthy = Self(rawValue: "cluster.unhealthy")
@@ -31,6 +32,7 @@ public struct NoticeType: RawRepresentable, Codable, Hashable, Sendable, CustomS
         case .budgetExceeded: "Budget exceeded"
         case .objectiveMissed: "Objective missed"
         case .retirementChanged: "Retirement"
+        case .ownerChanged: "New owner"
         case .groupStalled: "Consumer group stalled"
         case .schemaBreaking: "Breaking schema"
         case .clusterUnhealthy: "Cluster not healthy"

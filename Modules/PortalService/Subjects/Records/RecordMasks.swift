@@ -26,9 +26,9 @@ struct RecordMasks: Sendable {
         let unknown = Set(records.flatMap(Self.origins)).filter { originFields[$0] == nil }
         guard !unknown.isEmpty else { return }
         let found = try await store.read { [topic] rows in
-            try unknown.map { ($0, try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0))?.maskedFields) }
+            try unknown.map { ($0, try rows.masksOfDeadLetters(from: $0, in: topic.environment)) }
         }
-        for (name, fields) in found { originFields[name] = fields ?? [] }
+        for (name, fields) in found { originFields[name] = fields }
     }
 
     /// A record that has failed several times names a topic for each failure.

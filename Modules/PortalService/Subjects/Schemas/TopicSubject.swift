@@ -2,6 +2,7 @@
 
 package import PortalAPI
 package import SchemaRegistry
+internal import Tenancy
 
 /// The schemas of one part of a topic's records.
 package struct TopicSubject: Sendable {
@@ -15,7 +16,7 @@ package struct TopicSubject: Sendable {
 }
 
 extension SchemaValidation {
-    package static let deadLetterSetting = "myelin.schema.dead.letter.topic"
+    package static let deadLetterSetting = OwnedTopic.deadLetterSetting
     /// Turns the validation of values on, and sets its depth. Keys that are validated follow that depth.
     private static let depthSetting = "myelin.schema.validation"
     /// Implies `payload`.

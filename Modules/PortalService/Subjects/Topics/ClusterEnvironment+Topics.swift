@@ -121,6 +121,14 @@ extension OwnedTopic: Provisionable {
             }
             return try await environment.deleteSubjects(of: name)
         }
+        // The cluster would record an attempt to create a topic that it has as a failure in its audit log.
+        if topicID != nil {
+            do throws(RPCError) {
+                return try await environment.adjust(name, partitionCount: partitionCount, settings)
+            } catch {
+                guard error.code == .notFound else { throw error }
+            }
+        }
         do throws(RPCError) {
             try await environment.create(self, ignoresPolicies: exception != nil)
         } catch {

@@ -38,7 +38,7 @@ extension SelfService {
                 throw TenancyRefusal.notFound("topic", name: name)
             }
             return try draft.adoptTopic(
-                name, of: tenant, in: environment.name, description: found.description, by: account)
+                name, of: tenant.lowercased(), in: environment.name, description: found.description, by: account)
         }
         do {
             try await provisioner.settleAccess(AccessScope(environment: environment.name, topic: name), in: environment)
@@ -47,6 +47,12 @@ extension SelfService {
             throw ClusterTrouble.delayed(environment: environment.name, because: "\(error)")
         }
         return topic
+    }
+
+    /// The applications of a topic's owner, which lose their access if another tenant gets the topic.
+    package func applications(ofOwnerOf topic: OwnedTopic) async throws -> [String] {
+        try await store.read { try $0.all(ClientApplication.self, where: "tenant", is: topic.tenant) }
+            .filter { $0.environment == topic.environment }.map(\.user)
     }
 
     /// Sets `myelin.owner`. Only policies read it, so one that forbids the value does not stop the change of owner.

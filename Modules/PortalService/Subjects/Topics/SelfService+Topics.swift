@@ -159,8 +159,13 @@ extension SelfService {
                 }
             }
         }
-        let topic = try await store.change { [complete] in
-            try $0.updateTopic(name, in: environment.name, complete, by: account)
+        let (formerMasks, topic) = try await store.change { [complete] draft in
+            let masks = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))?.maskedFields ?? []
+            return (masks, try draft.updateTopic(name, in: environment.name, complete, by: account))
+        }
+        if topic.maskedFields != formerMasks {
+            let (old, new) = (formerMasks.joined(separator: ", "), topic.maskedFields.joined(separator: ", "))
+            RequestTrail.note { $0.fields.insert("masks changed from [\(old)] to [\(new)]", at: 0) }
         }
         return try await provisioner.settled(topic)
     }

@@ -48,7 +48,7 @@ extension Plan {
 }
 
 extension Meter {
-    fileprivate var unitField: String { "\(rawValue)Unit" }
+    var unitField: String { "\(rawValue)Unit" }
 }
 
 extension Rate {

@@ -7,7 +7,7 @@ internal import Usage
 
 // The tab Settings.
 extension PortalPages {
-    /// The most applications and topics that the delete action names.
+    /// The most applications and topics that an action names.
     private static let affectedCountMax = 10
 
     @Sendable func showTopicSettings(_ visit: Visit) async throws -> PageAnswer {
@@ -87,14 +87,33 @@ extension PortalPages {
         let retire = ActionView(
             csrf: visit.session.csrfToken, does: "Retire the topic in steps", consequence: Self.retirementSteps,
             button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
-        return (visit.account.isPlatformAdmin ? [transfer(of: topic, visit)] : []) + (view.isRetiring ? [] : [retire])
-            + [await deletion(of: topic, visit)]
+        let transfers = visit.account.isPlatformAdmin ? [await handover(of: view, visit)] : []
+        return transfers + (view.isRetiring ? [] : [retire]) + [await deletion(of: topic, visit)]
     }
 
-    func transfer(of topic: OwnedTopic, _ visit: Visit) -> ActionView {
+    /// The action that gives a topic to another team, with what its present owner would lose.
+    private func handover(of view: TopicView, _ visit: Visit) async -> ActionView {
+        let topic = view.topic
+        let applications = await unlessSlow { try await service.applications(ofOwnerOf: topic) } ?? []
+        var warning = " Both teams get a notice."
+        if let letters = view.live?.settings[OwnedTopic.deadLetterSetting], !letters.isEmpty {
+            warning += " Its dead-letter topic \(letters) keeps its owner: hand it over too, or choose another."
+        }
+        warning += " The applications of \(topic.tenant) lose their access at once\(applications.isEmpty ? "." : ":")"
+        var action = transfer(of: topic, visit, warning: warning)
+        action.affected = Self.shortened(applications)
+        return action
+    }
+
+    private static func shortened(_ affected: [String]) -> [String] {
+        let omittedCount = affected.count - affectedCountMax
+        return affected.prefix(affectedCountMax) + (omittedCount > 0 ? ["and \(omittedCount) more"] : [])
+    }
+
+    func transfer(of topic: OwnedTopic, _ visit: Visit, warning: String = "") -> ActionView {
         ActionView(
             csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
-            consequence: "Its administrators then decide who may use it. Its name stays as it is.", button: "Save",
+            consequence: "Its administrators then decide who may use it. Its name stays as it is.\(warning)", button: "Save",
             href: href(.owner(of: topic.name), in: topic.environment),
             fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
     }
@@ -109,14 +128,13 @@ extension PortalPages {
             impact == nil
             ? "Who would break cannot be told now."
             : affected.isEmpty ? "No application was seen using it." : "These would break:"
-        let omittedCount = affected.count - Self.affectedCountMax
         return ActionView(
             csrf: visit.session.csrfToken, does: "Delete the topic",
             consequence:
                 "All its records and schemas are gone for everybody, and nobody can bring them back. \(outlook)",
             button: "Delete \(topic.name)", href: href(.deleteTopic(topic.name), in: topic.environment),
             isDanger: true,
-            affected: affected.prefix(Self.affectedCountMax) + (omittedCount > 0 ? ["and \(omittedCount) more"] : []),
+            affected: Self.shortened(affected),
             fields: [.confirmation(of: topic.name)])
     }
 }

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+
+extension Draft {
+    /// Tells the former and the new owner of a topic, in the same words, since a person may be in both teams.
+    ///
+    /// - Parameter former: Empty if the topic had no owner.
+    mutating func tellOwners(of topic: OwnedTopic, takenFrom former: String, by account: Account) throws {
+        var text = "\(account.email) has given \(topic.name) to the team \(topic.tenant)."
+        if !former.isEmpty {
+            text += " The applications of \(former) can no longer write or read it, unless they ask for access."
+        }
+        if let letters = topic.settings[OwnedTopic.deadLetterSetting], !letters.isEmpty,
+            try find(OwnedTopic.self, OwnedTopic.id(topic.environment, letters))?.tenant != topic.tenant
+        {
+            text += " Its dead-letter topic \(letters) does not belong to \(topic.tenant): hand it over too, or"
+            text += " choose another. Until then, records that do not fit the schema may be refused."
+        }
+        for team in [former, topic.tenant] {
+            try announce(
+                Notice(
+                    .ownerChanged, key: "owner/\(topic.id)", to: .team(team), about: topic.name, text: text,
+                    path: "/topics/\(topic.name)", topic: Notice.Topic(topic)))
+        }
+    }
+}
