@@ -31,6 +31,9 @@ public enum RetentionText {
         if ["forever", "-1", "−1", "unlimited", "infinite"].contains(text) { return -1 }
         let digits = text.prefix { $0.isASCII && $0.isNumber }
         let name = String(text.dropFirst(digits.count))
+        guard name != "m" || !typed.contains("M") else {
+            throw refusal("M could mean months or minutes: write days or minutes, such as 30 days", "")
+        }
         guard !digits.isEmpty,
             let unit = units.first(where: { ($0.spellings + [$0.word, $0.word + "s"]).contains(name) })
         else { throw refusal("has to be a whole number with its unit, such as 7 days or 36 hours, or “for ever”", "") }

@@ -162,11 +162,13 @@ def test_forms_sign_ins_and_refusals_are_in_the_audit_log(portal):
 def test_the_audit_log_has_the_values_of_a_change_and_no_false_failure(portal):
     account, topic = portal.account(), "valued.orders"
     assert account.post("tenants", {"name": "valued"}).ok
-    assert account.post("tenants/valued/topics", {"name": "orders", "maskedFields": ["email"]}).ok
-    assert account.call("PATCH", f"topics/{topic}", {"maskedFields": [], "partitions": 24}).ok
+    portal.node.myelin("topic", "create", topic, "--partitions", "1")
+    until(lambda: account.get(f"topics/{topic}").ok)
+    assert account.call("PATCH", f"topics/{topic}", {"maskedFields": ["email"]}).ok
+    assert account.call("PATCH", f"topics/{topic}", {"maskedFields": [], "partitions": 2}).ok
     entries = portal.audit("--resource", topic)
-    (change,) = [one for one in entries if one["activity_name"].startswith("PATCH")]
-    assert "masks changed from [email] to []" in change["status_detail"] and "partitions=24" in change["status_detail"]
+    change = [one for one in entries if one["activity_name"].startswith("PATCH")][-1]
+    assert "masks changed from [email] to []" in change["status_detail"] and "partitions=2" in change["status_detail"]
     assert "failed" not in [one["status_code"] for one in entries]
 
 

@@ -22,7 +22,7 @@ struct TopicInputTests {
 
     @Test(
         "no retention is guessed",
-        arguments: ["0", "-2", "1.5 days", "999999", "99999999999999999999", "soon", "3 months"])
+        arguments: ["0", "-2", "1.5 days", "999999", "99999999999999999999", "soon", "3 months", "1M"])
     func badRetention(text: String) {
         #expect(throws: TenancyRefusal.self) { try RetentionText.milliseconds(text) }
     }

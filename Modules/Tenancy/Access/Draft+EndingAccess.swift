@@ -24,7 +24,9 @@ extension Draft {
             if !request.concerns(topic) {
                 try end(&request, .revoked, by: nil, reason: "the topic was deleted")
             } else if request.tenant == topic.tenant {
-                try end(&request, .revoked, by: nil, reason: "the application's team owns the topic now, so it needs no grant")
+                try end(
+                    &request, .revoked, by: nil,
+                    reason: "the application's team owns the topic now, so it needs no grant")
             } else {
                 let isPassedOn = request.decider != topic.tenant
                 access.topicID = topic.topicID

@@ -132,6 +132,11 @@ struct RecordScan {
                 try await registry.knownSchema(missing.tag, in: topic.name)
             }
             sieve.schemas.note(schema, for: missing)
+            if schema == nil {
+                warn(
+                    "Some records seem to name a schema that was deleted or that you may not see, and were not decoded."
+                )
+            }
         } catch {
             sieve.schemas.note(nil, for: missing)
             warn("The schema registry does not answer, so records with a schema were not decoded.")

@@ -50,7 +50,8 @@ extension PortalPages {
             .choice("source", "Where", values["source"], [("", "anywhere"), ("portal", "in the portal")]),
         ]
         let texts: [FormField] = [
-            .text("user", "Who", values), .text("action", "What", values), .text("resource", "About", values),
+            .text("user", "By or about whom", values), .text("action", "What", values),
+            .text("resource", "About", values),
         ]
         return texts + choices + days
     }

@@ -113,7 +113,8 @@ extension PortalPages {
     func transfer(of topic: OwnedTopic, _ visit: Visit, warning: String = "") -> ActionView {
         ActionView(
             csrf: visit.session.csrfToken, does: topic.tenant.isEmpty ? "Say who owns it" : "Give it to another team",
-            consequence: "Its administrators then decide who may use it. Its name stays as it is.\(warning)", button: "Save",
+            consequence: "Its administrators then decide who may use it. Its name stays as it is.\(warning)",
+            button: "Save",
             href: href(.owner(of: topic.name), in: topic.environment),
             fields: [.name("team", "Name of the team", FormValues(""), help: "For example payments.")])
     }
