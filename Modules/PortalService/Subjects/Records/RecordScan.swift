@@ -4,6 +4,7 @@ internal import MyelinClient
 internal import Primitives
 internal import RecordBatch
 internal import RecordSearch
+internal import SchemaRegistry
 internal import Tenancy
 
 /// One bounded look through the partitions of a topic. It always goes on in the partition that is furthest behind in
@@ -132,7 +133,8 @@ struct RecordScan {
                 try await registry.knownSchema(missing.tag, in: topic.name)
             }
             sieve.schemas.note(schema, for: missing)
-            if schema == nil {
+            // Binary keys, and small binary numbers, often look like tags.
+            if schema == nil, missing.part == .value, missing.tag != .id(SchemaID(rawValue: 0)) {
                 warn(
                     "Some records seem to name a schema that was deleted or that you may not see, and were not decoded."
                 )
