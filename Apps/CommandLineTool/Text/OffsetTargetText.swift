@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import AdminProtocol
+import PortalAPI
 package import Primitives
 import Text
 import ToolRecords
@@ -9,13 +10,13 @@ import WireProtocol
 /// Where in a partition to begin: `earliest`, `latest`, `1200`, `-10`, `2026-03-01T12:00:00Z`, `@1772366400000`, `1h`.
 package enum StartText {
     package static let help = """
-        earliest, latest, an offset, -N for the last N records, an ISO 8601 time, @MILLISECONDS since 1970, or an age such \
-        as 30m or 7d.
+        earliest, latest, an offset, -N for the last N records, an ISO 8601 time, @MILLISECONDS since 1970, today, \
+        yesterday, or an age such as 30m or 7d.
         """
 
     /// - Parameter now: What an age is counted back from.
     package static func parse(_ text: String, now: Timestamp) -> RecordPlace? {
-        switch text {
+        switch text.lowercased() {
         case "earliest", "beginning": return .earliest
         case "latest", "end": return .latest
         default: break
@@ -27,11 +28,11 @@ package enum StartText {
         return time(text, now: now).map { .time($0) }
     }
 
-    /// A point in time or an age.
+    /// A point in time or an age, also in the words that the portal takes.
     package static func time(_ text: String, now: Timestamp) -> Timestamp? {
         if text.hasPrefix("@") { return Int64(text.dropFirst()).flatMap { $0 >= 0 ? Timestamp($0) : nil } }
         if let time = TimeText.parse(text) { return time }
-        return DurationText.parse(text).map { now.advanced(byMilliseconds: -$0) }
+        return DurationText.parse(text).map { now.advanced(byMilliseconds: -$0) } ?? TypedTime.parse(text, at: now)
     }
 }
 
@@ -39,11 +40,11 @@ package enum StartText {
 package enum OffsetTargetText {
     package static let help = """
         earliest, latest, current, an offset, +N or -N from the committed offset, an ISO 8601 time, @MILLISECONDS since \
-        1970, or an age such as 30m or 7d. What lies outside the log is moved into it.
+        1970, today, yesterday, or an age such as 30m or 7d. What lies outside the log is moved into it.
         """
 
-    package static func parse(_ text: String) -> Admin.OffsetTarget? {
-        switch text {
+    package static func parse(_ text: String, now: Timestamp) -> Admin.OffsetTarget? {
+        switch text.lowercased() {
         case "earliest", "beginning": return .with { $0.kind = .earliest }
         case "latest", "end": return .with { $0.kind = .latest }
         case "current": return .with { $0.kind = .current }
@@ -62,6 +63,6 @@ package enum OffsetTargetText {
         if let age = DurationText.parse(text) {
             return .with { ($0.kind, $0.durationMilliseconds) = (.duration, age) }
         }
-        return StartText.time(text, now: .none).map { time in .with { ($0.kind, $0.timestamp) = (.timestamp, time) } }
+        return StartText.time(text, now: now).map { time in .with { ($0.kind, $0.timestamp) = (.timestamp, time) } }
     }
 }

@@ -3,6 +3,7 @@
 import AdminClient
 import AdminProtocol
 import ArgumentParser
+import Foundation
 import Primitives
 import Text
 import WireProtocol
@@ -38,13 +39,13 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
     @OptionGroup var outputOptions: OutputOptions
 
     func validate() throws {
-        if OffsetTargetText.parse(to) == nil {
+        if OffsetTargetText.parse(to, now: Date.timestamp) == nil {
             throw ValidationError("'\(to)' is not a valid target for --to. \(OffsetTargetText.help)")
         }
     }
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
-        guard let target = OffsetTargetText.parse(to) else { return }
+        guard let target = OffsetTargetText.parse(to, now: Date.timestamp) else { return }
         let selection = topic.map(\.message)
         let plan = try await reset(node, selection, target, validateOnly: true)
         if confirmation.validateOnly {

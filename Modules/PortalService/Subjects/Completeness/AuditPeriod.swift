@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 package import Primitives
 internal import Tenancy
 internal import Usage

@@ -2,6 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
+internal import PortalAPI
 package import Primitives
 package import Tenancy
 internal import WireProtocol

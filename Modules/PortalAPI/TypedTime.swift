@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import PortalAPI
 package import Primitives
 internal import Text
 internal import Usage
