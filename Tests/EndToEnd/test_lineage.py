@@ -93,6 +93,22 @@ def test_openlineage_has_a_job_for_each_application(world):
     assert first["items"][0]["inputs"][0]["namespace"] == "kafka://k:9092"
 
 
+def test_a_topic_that_is_made_again_has_no_lineage_of_the_earlier_one(portal):
+    team = Team(portal, "again")
+    topic, old, new = team.topic("orders"), team.application("old"), team.application("new")
+
+    def producers():
+        return [(user["application"], user["records"]) for user in team.get(f"topics/{topic}/lineage")["producers"]]
+
+    assert not old.write(topic, values(3))
+    until(lambda: producers() == [(old.name, 3)])
+    assert team.account.call("DELETE", f"topics/{topic}").status_code == 204
+    team.topic("orders")
+    assert producers() == team.get(f"topics/{topic}/impact")["producers"] == []
+    assert not new.write(topic, values(2))
+    until(lambda: producers() == [(new.name, 2)])
+
+
 def test_idle_things_come_with_evidence_and_a_command(world):
     began = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     team = Team(world.portal, "old")

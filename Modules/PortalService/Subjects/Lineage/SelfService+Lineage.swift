@@ -107,8 +107,9 @@ extension SelfService {
     ) async throws {
         let granted = try await store.read { try $0.access(to: topic).map(\.application) }
         let freed = try await freedNames()
+        let starts = try await starts(ofTopics: [topic.name], in: environment)
         let seen = try await environment.usage.read {
-            try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed)?.principal }
+            try $0.contacts(of: .topic(topic.name)).compactMap { $0.since(freed, starts)?.principal }
         }
         guard (granted + seen).contains(where: { tenants.contains($0.tenantPrefix) }) else {
             throw TenancyRefusal.forbidden(needs: "a role in a tenant that owns or uses topic '\(topic.name)'")
@@ -134,9 +135,12 @@ extension SelfService {
                 )
             }
         }
+        let names = Set(ends.filter(\.showsVolume).map(\.link.edge.topic))
+        let starts = try await starts(ofTopics: names, in: environment)
         let flows = try await environment.usage.read { usage in
-            try Set(ends.filter(\.showsVolume).map(\.link.edge.topic)).flatMap {
-                try usage.flows(of: .topic($0), in: days)
+            try names.flatMap { name in
+                let first = starts[name].map { Day($0) } ?? days.lowerBound
+                return try usage.flows(of: .topic(name), in: days).filter { $0.day >= first }
             }
         }
         let flowsOfUser = Dictionary(grouping: flows, by: \.principal)
@@ -153,17 +157,22 @@ extension SelfService {
         showsConsumer: @escaping @Sendable (String) -> Bool = { _ in true }
     ) async throws -> LineageGraph {
         let freed = try await freedNames()
-        return try await environment.usage.read { usage in
+        func walk(_ starts: [String: Timestamp]) async throws -> LineageGraph {
+          try await environment.usage.read { usage in
             try LineageGraph(
                 around: topic, upstream: upstream, downstream: downstream, linkCountMax: Self.linkCountMax,
                 showsConsumer: showsConsumer
             ) { node in
                 switch node {
-                case .topic(let name): try usage.contacts(of: .topic(name)).compactMap { $0.since(freed) }
-                case .user(let name): try usage.contacts(of: .principal(name)).compactMap { $0.since(freed) }
+                case .topic(let name): try usage.contacts(of: .topic(name)).compactMap { $0.since(freed, starts) }
+                case .user(let name): try usage.contacts(of: .principal(name)).compactMap { $0.since(freed, starts) }
                 }
             }
+          }
         }
+        // The first walk finds the topics, and the second leaves out what earlier topics of their names did.
+        let names = Set(try await walk([:]).links.map(\.edge.topic))
+        return try await walk(try await starts(ofTopics: names, in: environment))
     }
 
     /// When each tenant's name was last freed.
@@ -175,13 +184,14 @@ extension SelfService {
 }
 
 extension Contact {
-    /// The contact without what happened while its user or its topic was of a tenant whose name has been freed since.
-    fileprivate func since(_ freed: [String: Timestamp]) -> Contact? {
+    /// The contact without what happened while its user or its topic was of a tenant whose name has been freed since,
+    /// or before its topic's time in `starts`.
+    fileprivate func since(_ freed: [String: Timestamp], _ starts: [String: Timestamp]) -> Contact? {
         let tenants = [principal.tenantPrefix, NameClaim.tenant(ofTopic: topic) ?? ""]
-        guard let start = tenants.compactMap({ freed[$0] }).max() else { return self }
+        guard let start = (tenants.map { freed[$0] } + [starts[topic]]).compactMap(\.self).max() else { return self }
         var contact = self
-        contact.writtenAt = writtenAt.flatMap { $0 > start ? $0 : nil }
-        contact.readAt = readAt.flatMap { $0 > start ? $0 : nil }
+        contact.writtenAt = writtenAt.flatMap { $0 >= start ? $0 : nil }
+        contact.readAt = readAt.flatMap { $0 >= start ? $0 : nil }
         return contact.usedAt == nil ? nil : contact
     }
 }

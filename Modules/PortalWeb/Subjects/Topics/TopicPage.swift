@@ -135,6 +135,9 @@ extension PortalPages {
         if !topic.tenant.isEmpty { panel.link = PageLink("Costs of \(topic.tenant)", .costs(of: topic.tenant)) }
         let (cost, money) = (monthly.value, monthly.tariff.currency.words)
         if cost.credit < 0 { panel.text = "Its owner is credited \(money(-cost.credit)) for what other teams read." }
+        if await unlessSlow({ try await service.sharesMonthWithNamesake(topic) }) == true {
+            panel.text = "This includes an earlier topic of the same name." + (panel.text.map { " \($0)" } ?? "")
+        }
         let rows = cost.users.map { user -> [TableView.Cell] in
             let notes = [
                 user.writtenByteCount > 0 ? "wrote \(Words.size(user.writtenByteCount))" : nil,
