@@ -66,14 +66,18 @@ struct TextTests {
         #expect(OffsetTargetText.parse("+5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, 5) })
         #expect(OffsetTargetText.parse("-5", now: now) == .with { ($0.kind, $0.shiftBy) = (.shiftBy, -5) })
         #expect(OffsetTargetText.parse("5", now: now) == .with { ($0.kind, $0.offset) = (.offset, Offset(5)) })
-        #expect(OffsetTargetText.parse("2h", now: now) == .with { ($0.kind, $0.durationMilliseconds) = (.duration, 7_200_000) })
-        #expect(OffsetTargetText.parse("@7", now: now) == .with { ($0.kind, $0.timestamp) = (.timestamp, Timestamp(7)) })
+        #expect(
+            OffsetTargetText.parse("2h", now: now)
+                == .with { ($0.kind, $0.durationMilliseconds) = (.duration, 7_200_000) })
+        #expect(
+            OffsetTargetText.parse("@7", now: now) == .with { ($0.kind, $0.timestamp) = (.timestamp, Timestamp(7)) })
         #expect(OffsetTargetText.parse("tomorrow", now: now) == nil)
     }
 
     @Test(
         "the tool takes the times that the portal takes",
-        arguments: [("Yesterday", 864_000_000), ("today", 950_400_000), ("2 hours ago", 992_800_000)] as [(String, Int64)])
+        arguments: [("Yesterday", 864_000_000), ("today", 950_400_000), ("2 hours ago", 992_800_000)]
+            as [(String, Int64)])
     func portalTimes(text: String, milliseconds: Int64) {
         #expect(StartText.parse(text, now: now) == .time(Timestamp(milliseconds)))
         #expect(OffsetTargetText.parse(text, now: now)?.timestamp == Timestamp(milliseconds))

@@ -85,7 +85,7 @@ class Company:
         self.till, self.daily = self.shop.application("till"), self.reports.application("daily")
         self.shop.grant(self.daily, self.topic)
         assert not self.till.write(self.topic, aged(72, 71, 6, 5, 4))
-        self.stalled = commit(self.daily, "nightly", {self.topic: 1})
+        self.nightly = commit(self.daily, "nightly", {self.topic: 1})
 
 
 @pytest.fixture(scope="module")
@@ -185,12 +185,9 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
         consumer.close()
 
 
-def test_a_stalled_group_is_a_notice_until_it_moves(company):
-    group = company.stalled
-    until(lambda: group in notices(company.reports, "group.stalled"))
-    assert not notices(company.shop, "group.stalled")
-    commit(company.daily, "nightly", {company.topic: 2})
-    until(lambda: group not in notices(company.reports, "group.stalled"))
+def test_a_new_group_has_not_stalled_however_old_its_records_are(company):
+    assert company.reports.get(f"groups/{company.nightly}")["cause"] == "stopped"
+    assert not notices(company.reports, "group.stalled")
 
 
 def test_dead_letters_show_their_reasons_and_are_sent_again_once(portal, browser):
@@ -225,6 +222,17 @@ def test_dead_letters_show_their_reasons_and_are_sent_again_once(portal, browser
     assert tool(portal, team, "dead-letter", "resend", dead, "--all", "--yes")["sent"] == [{"partition": 0, "offset": 2}]
     assert sum("resentAt" in letter for letter in tool(portal, team, "dead-letter", "list", dead)["letters"]) == 3
     assert sorted(each["key"] for each in team.get(f"topics/{topic}/records")["items"]) == ["4711", "4712", "4713"]
+
+
+def test_a_letter_that_is_still_invalid_is_told_to_have_failed_again(portal):
+    team = Team(portal, "strict")
+    topic, dead = team.topic("orders"), team.topic("orders-dead")
+    answered(team.account.post(f"topics/{topic}/schemas/value/versions", {"schema": '"long"'}), 201)
+    answered(team.account.call("PATCH", f"topics/{topic}/schemas/value", {"validation": "id", "deadLetterTopic": dead}))
+    job, path = team.application("job"), f"topics/{dead}/dead-letters"
+    letter, *_ = until(lambda: not job.write(topic, [{"value": "no schema"}]) and team.get(path)["items"])
+    outcome = answered(team.account.post(f"{path}/resend", {"letters": [{"partition": 0, "offset": letter["offset"]}]}))
+    assert outcome["sent"] == [] and "new dead letter" in outcome["failed"][0]["reason"]
 
 
 def test_a_dead_letter_keeps_the_masks_and_the_rights_of_its_original_topic(portal, company):

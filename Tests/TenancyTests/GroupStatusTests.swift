@@ -85,12 +85,15 @@ import Testing
         #expect(!status(after: 10).isMoving, "a portal that has just started must not end the notice of another")
     }
 
-    @Test("a stopped group is stalled at first sight if its records are old, and moves after a replay")
+    @Test("a stopped group is stalled after five minutes, however old its records are, and moves after a replay")
     func stalled() {
-        let stopped = Self.reading(at: 0, [(7, 9)], members: 0, age: 300)
+        func status(after seconds: Int64) -> GroupStatus {
+            Self.watched(for: seconds) { Self.reading(at: $0, [(7, 9)], members: 0, age: 172_800) }
+        }
+        let stopped = status(after: 300)
         #expect(stopped.isStalled && !stopped.isMoving)
-        #expect(!Self.reading(at: 0, [(7, 9)], members: 0, age: 299).isStalled)
-        var replayed = Self.reading(at: 10, [(0, 9)], members: 0, age: 9_000)
+        #expect(!status(after: 0).isStalled && !status(after: 290).isStalled)
+        var replayed = Self.reading(at: 310, [(0, 9)], members: 0, age: 9_000)
         replayed.follow(stopped)
         #expect(replayed.cause == .stopped && replayed.isMoving && !replayed.isStalled)
     }

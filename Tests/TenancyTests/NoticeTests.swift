@@ -58,6 +58,16 @@ struct NoticeTests {
         #expect(try messageCount == 2)
     }
 
+    @Test("a stall is told to the group's team until it is ended")
+    mutating func stall() throws {
+        let group = GroupStatus("pay.g", in: "production", state: "Empty", members: [], topics: [], at: Timestamp(0))
+        try world.rows.decide(at: 2_000) { try $0.tellStall(of: group, path: "/groups/pay.g") }
+        #expect(try seen(by: .viewer) == ["group.stalled"])
+        #expect(try world.rows.groupsToldStalled(in: "production", at: Timestamp(3_000)) == ["pay.g"])
+        try world.rows.decide(at: 4_000) { try $0.endStall(of: "pay.g", in: "production") }
+        #expect(try seen(by: .viewer).isEmpty)
+    }
+
     @Test("a condition ends when its topic gets another owner")
     mutating func newOwner() throws {
         let notice = stalled()

@@ -35,6 +35,8 @@ package struct DeadLetter: Hashable, Sendable {
         }
     }
 
+    /// The header of a record that was sent again. It says where its letter is.
+    package static let resentHeader = "myelin.resent.from"
     private static let textLengthMax = 500
 
     package let convention: Convention

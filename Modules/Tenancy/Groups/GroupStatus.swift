@@ -42,7 +42,7 @@ package struct GroupStatus: Sendable {
     ) {
         (self.environment, self.name, self.state, self.members) = (environment, name, state, members)
         (self.topics, seenAt, claimant) = (topics, now, NameClaim.tenant(ofGroup: name) ?? "")
-        for index in topics.indices { self.topics[index].begin(at: now, isRead: !members.isEmpty) }
+        for index in topics.indices { self.topics[index].begin(at: now) }
     }
 
     /// Takes over the history of the reading before.

@@ -16,9 +16,8 @@ package struct TopicLag: Sendable {
     package var lag: Int64 { partitions.reduce(0) { $0 + ($1.lag ?? 0) } }
     package var lagMilliseconds: Int64 { partitions.compactMap(\.lagMilliseconds).max() ?? 0 }
 
-    /// - Parameter isRead: Whether the group has members.
-    mutating func begin(at now: Timestamp, isRead: Bool) {
-        for index in partitions.indices { partitions[index].begin(at: now, isRead: isRead) }
+    mutating func begin(at now: Timestamp) {
+        for index in partitions.indices { partitions[index].begin(at: now) }
         record(at: now)
     }
 
@@ -56,7 +55,7 @@ package struct PartitionLag: Sendable {
     /// The unread records, and the age of the oldest; nil without a commit or an answer.
     package var lag, lagMilliseconds: Int64?
 
-    /// When the group last committed here or had nothing to read. A guess unless `hasMoved`.
+    /// When the group last committed here or had nothing to read. Unless `hasMoved`, when the portal first saw it.
     private var movedAt = Timestamp(0)
     private(set) var hasMoved = false
     /// Sums in which older readings count less and less.
@@ -75,9 +74,9 @@ package struct PartitionLag: Sendable {
     /// For how long records have waited without a commit; 0 if none wait.
     package func waitMilliseconds(at now: Timestamp) -> Int64 { lag ?? 0 > 0 ? now.rawValue - movedAt.rawValue : 0 }
 
-    fileprivate mutating func begin(at now: Timestamp, isRead: Bool) {
-        // Members may be working through old records. Without members, the oldest record has waited since it came.
-        movedAt = now.advanced(byMilliseconds: isRead ? 0 : -(lagMilliseconds ?? 0))
+    fileprivate mutating func begin(at now: Timestamp) {
+        // The age of the records does not tell: the group may have committed a moment ago.
+        movedAt = now
         hasMoved = end != nil && lag ?? 0 == 0
     }
 

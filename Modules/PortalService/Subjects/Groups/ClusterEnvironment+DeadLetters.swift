@@ -33,6 +33,20 @@ extension ClusterEnvironment {
         }
     }
 
+    /// The marks of the resent records among the newest that a dead-letter topic has gained since it had `earlier`.
+    /// A broker stores the letter of an invalid record before it acknowledges the record.
+    func resentMarks(in topic: String, after earlier: [Int32: Range<Offset>]) async throws -> Set<String> {
+        var ranges: [(partition: Int32, offsets: Range<Offset>)] = []
+        for (partition, log) in try await logs(of: topic) {
+            guard let end = earlier[partition]?.upperBound, end < log.upperBound else { continue }
+            let start = max(end, Offset(log.upperBound.rawValue - 2 * Int64(SelfService.letterCountMax)))
+            ranges.append((partition, start..<log.upperBound))
+        }
+        let name = SharedBytes(DeadLetter.resentHeader)
+        let headers = try await records(of: topic, in: ranges).flatMap(\.headers).filter { $0.key == name }
+        return Set(headers.map { String(decoding: $0.value?.array ?? [], as: UTF8.self) })
+    }
+
     /// Writes records in order.
     ///
     /// - Returns: For each record, why it was not acknowledged; nil if it was.
@@ -67,6 +81,11 @@ extension ClientError {
     }
 }
 
+extension ConsumerRecord {
+    /// The value of `DeadLetter.resentHeader` when this letter is sent again.
+    var resentMark: String { "\(partition.topic)/\(partition.partition.rawValue)/\(offset.rawValue)" }
+}
+
 extension DeadLetter {
     init?(_ record: Record) {
         self.init(
@@ -77,13 +96,13 @@ extension DeadLetter {
     ///
     /// - Parameter partitionCount: Of the original topic. The key chooses a partition if the original one is not there.
     func original(in record: ConsumerRecord, partitionCount: Int) -> ProducerRecord {
-        let mark = SharedBytes("myelin.resent.from")
+        let mark = SharedBytes(Self.resentHeader)
         let kept = record.headers.filter {
             $0.key != mark && !Self.isAdded(header: String(decoding: $0.key.array, as: UTF8.self))
         }
-        let source = "\(record.partition.topic)/\(record.partition.partition.rawValue)/\(record.offset.rawValue)"
         return ProducerRecord(
             topic: topic, partition: partition.flatMap { $0 < partitionCount ? PartitionIndex($0) : nil },
-            key: record.key, value: record.value, headers: kept + [RecordHeader(key: mark, value: SharedBytes(source))])
+            key: record.key, value: record.value,
+            headers: kept + [RecordHeader(key: mark, value: SharedBytes(record.resentMark))])
     }
 }

@@ -46,6 +46,7 @@ extension SelfService {
             if let refusal = try await refusal(toResendFrom: topic, to: origin, for: account) { throw refusal }
             partitionCounts[origin] = try await environment.client.partitionCount(of: origin)
         }
+        let logs = try await environment.logs(of: name)
         let isReserved = try await store.change { draft in
             try letters.map { try draft.beginResending($0.record.resendingID(in: topic), by: account) }
         }
@@ -57,10 +58,14 @@ extension SelfService {
                 try draft.endResending(each.record.resendingID(in: topic), isStored: error == nil)
             }
         }
+        // The records are sent by now, so a failure to look must not fail the request.
+        let returned = (try? await environment.resentMarks(in: name, after: logs)) ?? []
         var outcome = ResendOutcome(skipped: zip(letters, isReserved).filter { !$0.1 }.map(\.0.record.place))
         for (each, error) in zip(reserved, errors) {
             if let error {
                 outcome.failed.append((each.record.place, error.withoutRecords))
+            } else if returned.contains(each.record.resentMark) {
+                outcome.failed.append((each.record.place, "it failed again, and came back as a new dead letter"))
             } else {
                 outcome.sent.append(each.record.place)
             }

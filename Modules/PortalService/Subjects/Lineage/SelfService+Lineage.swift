@@ -158,17 +158,18 @@ extension SelfService {
     ) async throws -> LineageGraph {
         let freed = try await freedNames()
         func walk(_ starts: [String: Timestamp]) async throws -> LineageGraph {
-          try await environment.usage.read { usage in
-            try LineageGraph(
-                around: topic, upstream: upstream, downstream: downstream, linkCountMax: Self.linkCountMax,
-                showsConsumer: showsConsumer
-            ) { node in
-                switch node {
-                case .topic(let name): try usage.contacts(of: .topic(name)).compactMap { $0.since(freed, starts) }
-                case .user(let name): try usage.contacts(of: .principal(name)).compactMap { $0.since(freed, starts) }
+            try await environment.usage.read { usage in
+                try LineageGraph(
+                    around: topic, upstream: upstream, downstream: downstream, linkCountMax: Self.linkCountMax,
+                    showsConsumer: showsConsumer
+                ) { node in
+                    switch node {
+                    case .topic(let name): try usage.contacts(of: .topic(name)).compactMap { $0.since(freed, starts) }
+                    case .user(let name):
+                        try usage.contacts(of: .principal(name)).compactMap { $0.since(freed, starts) }
+                    }
                 }
             }
-          }
         }
         // The first walk finds the topics, and the second leaves out what earlier topics of their names did.
         let names = Set(try await walk([:]).links.map(\.edge.topic))

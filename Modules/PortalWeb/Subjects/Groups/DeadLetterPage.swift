@@ -98,9 +98,10 @@ extension SeenLetter {
             letter?.reason == FieldMask.placeholder
             ? "The reason is hidden: it may quote masked fields." : letter?.reason
         let value = record.value.map { $0.count > 200 ? "\($0.prefix(200))…" : $0 }
+        let failed = record.headers.contains { $0.name == DeadLetter.resentHeader } ? "failed again" : "failed"
         let origin = [
             letter?.partition.map { "partition \($0)" }, letter?.offset.map { "offset \($0)" },
-            letter?.consumer.map { "read by \($0)" }, "failed \(TimeText(record.timestamp).ago)",
+            letter?.consumer.map { "read by \($0)" }, "\(failed) \(TimeText(record.timestamp).ago)",
         ]
         let button = PostButton(
             csrf: csrf, label: "Send again", href: href.with("letters", place),
