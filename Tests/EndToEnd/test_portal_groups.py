@@ -185,6 +185,17 @@ def test_a_reset_is_tried_first_and_waits_for_the_members_to_stop(company):
         consumer.close()
 
 
+def test_records_in_partitions_without_a_commit_are_told(portal, browser):
+    team = Team(portal, "half")
+    topic, job = team.topic("orders", partitions=2), team.application("job")
+    assert not job.write(topic, [{"value": "order", "partition": partition} for partition in (0, 0, 1, 1, 1)])
+    group = commit(job, "main", {topic: 1})
+    assert answered(team.account.post(f"groups/{group}/reset", {"to": "latest", "dryRun": True}))["skipped"] == 4
+    browser.sign_in(team)
+    browser.visit(f"groups/{group}")
+    assert "The lag leaves out 3 records in 1 partition" in browser.text()
+
+
 def test_a_new_group_has_not_stalled_however_old_its_records_are(company):
     assert company.reports.get(f"groups/{company.nightly}")["cause"] == "stopped"
     assert not notices(company.reports, "group.stalled")

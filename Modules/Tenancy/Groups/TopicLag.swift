@@ -50,6 +50,8 @@ package struct PartitionLag: Sendable {
     package var index: Int32
     /// Nil while the group has committed nothing here.
     package var committed: Int64?
+    /// The first offset that can be read.
+    package var start: Int64 = 0
     /// The high watermark; nil if the leader did not answer.
     package var end: Int64?
     /// The unread records, and the age of the oldest; nil without a commit or an answer.
@@ -70,6 +72,9 @@ package struct PartitionLag: Sendable {
     package var rates: (read: Double, written: Double)? {
         seconds < 30 ? nil : (Double(readCount / seconds), Double(writtenCount / seconds))
     }
+
+    /// The records of a partition without a commit, which `lag` leaves out; 0 for any other partition.
+    package var uncommittedCount: Int64 { committed == nil ? max(0, (end ?? start) - start) : 0 }
 
     /// For how long records have waited without a commit; 0 if none wait.
     package func waitMilliseconds(at now: Timestamp) -> Int64 { lag ?? 0 > 0 ? now.rawValue - movedAt.rawValue : 0 }

@@ -100,5 +100,6 @@ extension PartitionLag {
             lag.partition.rawValue, committed: lag.committedOffset?.rawValue,
             end: lag.error == nil ? lag.highWatermark.rawValue : nil, lag: lag.recordLag,
             lagMilliseconds: lag.timeLagMilliseconds)
+        start = lag.logStartOffset.rawValue
     }
 }

@@ -11,6 +11,8 @@ package struct SeenLetter: Sendable {
     package var resending: Resending?
     /// Why the account cannot send it again; nil if it can, or if only `resending` is in the way.
     package var obstacle: TenancyRefusal?
+    /// Whether it failed before the topic was made that has its original topic's name now.
+    package var predatesOrigin: Bool
 
     package var canBeSent: Bool { obstacle == nil && resending?.isAbandoned(at: .now) ?? true }
 }
@@ -39,11 +41,15 @@ extension SelfService {
         let letters = try await store.read { [found, refusals] rows in
             try found.records.map { record in
                 let obstacle = record.deadLetter.obstacleToResending(hasValue: record.value != nil)
+                let origin = try record.deadLetter.flatMap {
+                    try rows.find(OwnedTopic.self, OwnedTopic.id(topic.environment, $0.topic))
+                }
                 return SeenLetter(
                     record: record,
                     resending: try rows.find(
                         Resending.self, Resending.id(topic, partition: record.partition, offset: record.offset)),
-                    obstacle: obstacle ?? refusals[record.deadLetter?.topic ?? ""])
+                    obstacle: obstacle ?? refusals[record.deadLetter?.topic ?? ""],
+                    predatesOrigin: origin.map { !$0.createdBy.isEmpty && record.timestamp < $0.createdAt } ?? false)
             }
         }
         return (letters, found.next)

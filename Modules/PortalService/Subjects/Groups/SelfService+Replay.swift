@@ -15,6 +15,8 @@ package struct Replay: Sendable {
         /// Nil if the group had committed nothing here.
         package var from: Int64?
         package var to: Int64
+        /// The offsets that it skips, or if negative repeats. Without a commit they count from the oldest record.
+        package var distance: Int64
     }
 
     /// `earliest`, `latest`, or the time in milliseconds since 1970. It means the same whenever it is used again.
@@ -24,8 +26,8 @@ package struct Replay: Sendable {
     package var moves: [Move]
 
     /// The offsets that the group reads once more, and those that it never reads.
-    package var repeatedCount: Int64 { moves.reduce(0) { $0 + max(0, ($1.from ?? $1.to) - $1.to) } }
-    package var skippedCount: Int64 { moves.reduce(0) { $0 + max(0, $1.to - ($1.from ?? $1.to)) } }
+    package var repeatedCount: Int64 { moves.reduce(0) { $0 + max(0, -$1.distance) } }
+    package var skippedCount: Int64 { moves.reduce(0) { $0 + max(0, $1.distance) } }
 }
 
 extension SelfService {
@@ -64,10 +66,14 @@ extension SelfService {
         if !isDryRun { _ = try? await environment.group(name) }
         return Replay(
             target: word, time: goal.kind == .timestamp ? goal.timestamp : nil,
-            moves: resets.map {
-                Replay.Move(
-                    topic: $0.topic, partition: $0.partition.rawValue, from: $0.previousOffset?.rawValue,
-                    to: $0.newOffset.rawValue)
+            moves: resets.map { reset in
+                let (index, from, to) = (
+                    reset.partition.rawValue, reset.previousOffset?.rawValue, reset.newOffset.rawValue
+                )
+                let origin =
+                    from ?? group.topics.first { $0.name == reset.topic }?.partitions.first { $0.index == index }?.start
+                return Replay.Move(
+                    topic: reset.topic, partition: index, from: from, to: to, distance: to - (origin ?? to))
             })
     }
 

@@ -102,6 +102,7 @@ extension SeenLetter {
         let origin = [
             letter?.partition.map { "partition \($0)" }, letter?.offset.map { "offset \($0)" },
             letter?.consumer.map { "read by \($0)" }, "\(failed) \(TimeText(record.timestamp).ago)",
+            predatesOrigin ? "before the present topic of this name was made" : nil,
         ]
         let button = PostButton(
             csrf: csrf, label: "Send again", href: href.with("letters", place),

@@ -16,7 +16,10 @@ extension PortalPages {
             heading: group.name, tags: tags(in: environment).map { Tag($0) },
             intro: seen.role == nil ? "\(owner) You see only its lag in the topics of your teams." : owner)
         if seen.mayEdit { head.mainAction = PageLink("Replay", href(.replay(of: group.name), in: environment)) }
-        let present = Stack([Self.staleWarning([group]), Callout(group.cause.sentence, group.tone), Tiles(group.facts)])
+        let present = Stack([
+            Self.staleWarning([group]), Callout(group.cause.sentence, group.tone), Tiles(group.facts),
+            group.uncommittedNote,
+        ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
         let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
         let path = href(.group(group.name), in: environment)
@@ -115,6 +118,15 @@ extension GroupStatus {
                 meaning: rates.map { "while \(rate($0.written)) arrive" } ?? "not measured yet"),
             Fact(fact: "Members", figure: "\(members.count)", meaning: "its state is \(state)"),
         ]
+    }
+
+    fileprivate var uncommittedNote: Callout? {
+        let counts = partitions.map(\.uncommittedCount).filter { $0 > 0 }
+        guard !counts.isEmpty else { return nil }
+        let (records, places) = (
+            Words.count(counts.reduce(0, +), "record"), Words.count(Int64(counts.count), "partition")
+        )
+        return Callout("The lag leaves out \(records) in \(places) where the group has committed nothing.", .neutral)
     }
 
     fileprivate var membersPanel: Panel? {

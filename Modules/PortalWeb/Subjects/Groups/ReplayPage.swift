@@ -70,7 +70,7 @@ extension PortalPages {
             "Going on from \(start), the group "
             + (effects.isEmpty ? "neither repeats nor skips a record." : "\(effects.joined(separator: " and ")).")
         let rows = replay.moves.map { move -> [TableView.Cell] in
-            let distance = move.to - (move.from ?? move.to)
+            let distance = move.distance
             let change = distance == 0 ? "–" : "\(Words.grouped(abs(distance))) \(distance < 0 ? "again" : "skipped")"
             return [
                 .init(move.topic), .init("\(move.partition)"), .init(move.from.map { "\($0)" } ?? "nothing"),
