@@ -45,7 +45,9 @@ package struct Template: Sendable {
     }
 
     /// Fills the template with the stored members of `view`.
-    package func render(_ view: Any) -> String { parsed.render(view, library: Self.library) }
+    package func render(_ view: Any) -> String {
+        parsed.render(TemplateValue.wrapping(view) ?? view, library: Self.library)
+    }
 }
 
 /// The language of a template, which decides how inserted text is escaped.

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Mustache
+
+/// A view, or a part of one, as a template reads it.
+///
+/// Mustache would reflect all stored members of a value for each name that it looks up. This reflects them once.
+final class TemplateValue: MustacheParent, CustomStringConvertible {
+    private let value: Any
+    private let mirror: Mirror
+    private lazy var members: [String: Any] = mirror.children.reduce(into: [:]) { members, child in
+        if let name = child.label { members[name] = Self.wrapping(child.value) }
+    }
+
+    private init(_ value: Any, _ mirror: Mirror) { (self.value, self.mirror) = (value, mirror) }
+
+    /// Texts, numbers and other plain values stay as they are. Nil for an empty optional.
+    static func wrapping(_ value: Any) -> Any? {
+        let mirror = Mirror(reflecting: value)
+        return switch mirror.displayStyle {
+        case .optional: mirror.children.first.flatMap { wrapping($0.value) }
+        case .collection: mirror.children.map { wrapping($0.value) ?? $0.value }
+        case .struct, .tuple: TemplateValue(value, mirror)
+        default: value
+        }
+    }
+
+    var description: String { String(describing: value) }
+
+    func child(named name: String) -> Any? { members[name] }
+}
