@@ -4,6 +4,7 @@ internal import AdminClient
 internal import AdminProtocol
 internal import ClusterSecurity
 internal import MyelinClient
+internal import PortalAPI
 internal import Primitives
 internal import Tenancy
 internal import Transport
@@ -70,9 +71,16 @@ extension ClusterEnvironment {
         return config
     }
 
+    /// From memory while the cluster is healthy, because asking makes each broker count its partitions.
+    func brokers() async throws -> [Admin.BrokerInfo] {
+        let health = health
+        return health.state == .healthy && !health.info.brokers.isEmpty
+            ? health.info.brokers : try await admin.clusterInfo().brokers
+    }
+
     /// The brokers' SASL listeners, preferring those with TLS.
     func clientEndpoint() async throws -> (servers: String, securityProtocol: String) {
-        let endpoints = try await admin.clusterInfo().brokers.filter { !$0.isFenced }.flatMap(\.endpoints)
+        let endpoints = try await brokers().filter { !$0.isFenced }.flatMap(\.endpoints)
         for wanted in ["SASL_SSL", "SASL_PLAINTEXT"] {
             let servers = endpoints.filter { $0.securityProtocol == wanted }.map { "\($0.host):\($0.port)" }
             if !servers.isEmpty { return (servers.joined(separator: ","), wanted) }

@@ -10,6 +10,7 @@ package final class CostMetrics: Sendable {
     private let cached = Mutex("")
     /// The same round's figures for the pages; nil until the first round.
     let outlook = Mutex<Outlook?>(nil)
+    let bills = Mutex<Monthly<[Bill]>?>(nil)
 
     /// Empty until the worker's first round.
     package var text: String { cached.withLock { $0 } }

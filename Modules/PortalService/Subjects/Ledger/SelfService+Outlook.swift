@@ -5,7 +5,7 @@ internal import Primitives
 internal import Synchronization
 internal import Tables
 package import Tenancy
-internal import Usage
+package import Usage
 
 /// The usage of the running month, kept by day so that a round reads two days and not all of them.
 struct RunningUsage {
@@ -31,6 +31,9 @@ struct RunningUsage {
 }
 
 extension SelfService {
+    /// Up to this many bills are quick to compute for each page.
+    private static let freshBillCountMax = 100
+
     /// From memory, and so up to five minutes old on a large platform.
     package func outlook(for account: Account) async throws -> Outlook {
         try account.checkSeesAllCosts()
@@ -40,12 +43,22 @@ extension SelfService {
         return try await renewOutlook(&usage).outlook
     }
 
+    /// For pages. Where many teams have a bill, those of the running month come from memory, as the outlook does.
+    package func recentBills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
+        try account.checkSeesAllCosts()
+        guard month == .current, var known = costMetrics.bills.withLock({ $0 }), known.tariff.month == month,
+            known.value.count > Self.freshBillCountMax
+        else { return try await bills(in: month, for: account) }
+        known.warnings = try await warnings(about: month.days)
+        return known
+    }
+
     /// - Returns: Also the bill and the budget of each tenant, and the bill of the unallocated usage.
     func renewOutlook(_ usage: inout RunningUsage) async throws -> (outlook: Outlook, costs: [(Bill, Budget?)]) {
         let now = Timestamp.now
         try await usage.update(on: Day(now)) { DayUsage(try await summedFlows(in: $0...$0)) }
         let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
-        let (outlook, costs) = try await store.read { rows in
+        let (outlook, bills, costs) = try await store.read { rows in
             let tenants = Set(try rows.rows.ids(Tenant.kind))
             let present = tenants.union([TenantFlow.unallocated])
             let costs = try present.union(readings.keys).sorted().map { name in
@@ -58,9 +71,11 @@ extension SelfService {
                     Outlook.Forecast(bill, amount: try rows.forecast(of: bill, at: now), budget: budget?.terms))
             }
             for objectives in try rows.page(TopicObjectives.self, atMost: .max) { outlook.count(objectives) }
-            return (outlook, costs.filter { present.contains($0.0.tenant) })
+            let bills = costs.map(\.0).filter { !$0.isEmpty }
+            return (outlook, bills, costs.filter { present.contains($0.0.tenant) })
         }
         costMetrics.outlook.withLock { $0 = outlook }
+        costMetrics.bills.withLock { $0 = Monthly(value: bills, tariff: tariff, warnings: [], computedAt: now) }
         return (outlook, costs)
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Ledger
+package import Primitives
 internal import Tables
 package import Tenancy
 package import Usage
@@ -12,6 +13,8 @@ package struct Monthly<Value: Sendable>: Sendable {
     package var tariff: Tariff
     /// Sentences that say which usage is missing or estimated.
     package var warnings: [String]
+    /// Nil unless the figures come from memory.
+    package var computedAt: Timestamp?
 }
 
 /// What one topic costs in a month, and which tenants pay for it.

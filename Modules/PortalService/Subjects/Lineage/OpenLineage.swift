@@ -46,7 +46,7 @@ extension SelfService {
 extension ClusterEnvironment {
     /// OpenLineage names a Kafka cluster by one bootstrap address. This takes the one that applications are given.
     fileprivate func datasetNamespace() async throws -> String {
-        let endpoints = try await admin.clusterInfo().brokers.flatMap(\.endpoints)
+        let endpoints = try await brokers().flatMap(\.endpoints)
         guard let endpoint = endpoints.first(where: { $0.securityProtocol.hasPrefix("SASL") }) ?? endpoints.first
         else { throw ClusterTrouble.unable(environment: name, because: "it has no broker") }
         return "kafka://\(endpoint.host):\(endpoint.port)"

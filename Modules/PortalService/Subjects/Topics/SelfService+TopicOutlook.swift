@@ -51,7 +51,7 @@ extension ClusterEnvironment {
     ]
 
     fileprivate func defaultRetentionMilliseconds() async throws -> Int64? {
-        guard let broker = try await admin.clusterInfo().brokers.first(where: { !$0.isFenced }) else { return nil }
+        guard let broker = try await brokers().first(where: { !$0.isFenced }) else { return nil }
         let entries = try await admin.describeConfigs(
             [.broker(broker.nodeID.rawValue)], names: Self.retentionSettings.map(\.name)
         )

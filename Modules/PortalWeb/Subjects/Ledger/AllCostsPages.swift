@@ -10,11 +10,11 @@ internal import Usage
 extension PortalPages {
     func showAllCosts(_ visit: Visit) async throws -> PageAnswer {
         let month = try visit.month()
-        let monthly = try await service.bills(in: month, for: visit.account)
+        let monthly = try await service.recentBills(in: month, for: visit.account)
         var outlook = month == .current ? try await service.outlook(for: visit.account) : nil
         outlook?.catchUp(with: monthly.value)
         let costs = AllCosts(monthly, outlook)
-        var head = try await head(of: .costs, in: month, monthly.tariff.explanation, visit)
+        var head = try await head(of: .costs, in: month, monthly.explanation, visit)
         head.buttons = Self.downloads("statements/\(month)")
         let details: [(any PageContent)?] =
             monthly.value.isEmpty
@@ -25,7 +25,7 @@ extension PortalPages {
     }
 
     @Sendable func showTrialBalance(_ visit: Visit) async throws -> PageAnswer {
-        let monthly = try await service.bills(in: try visit.month(), for: visit.account)
+        let monthly = try await service.recentBills(in: try visit.month(), for: visit.account)
         let (accounts, money) = (monthly.value.flatMap(\.entries).trialBalance, monthly.tariff.currency.words)
         let rows = accounts.map { [TableView.Cell($0.account), .init(money($0.debit)), .init(money($0.credit))] }
         let sums = [accounts.reduce(0) { $0 + $1.debit }, accounts.reduce(0) { $0 + $1.credit }]
@@ -34,7 +34,7 @@ extension PortalPages {
             text: rows.isEmpty ? "Nothing was booked in this month." : "Each statement is booked by double entry.",
             table: TableView(["Account", "Debit", "Credit"], rows: rows, sum: ["Sum"] + sums.map(money)))
         let warnings = monthly.warnings.map { Callout($0, .warning) }
-        let head = try await head(of: .trialBalance, in: monthly.tariff.month, monthly.tariff.explanation, visit)
+        let head = try await head(of: .trialBalance, in: monthly.tariff.month, monthly.explanation, visit)
         return .page(PageView(head, at: .costs, warnings + [panel]))
     }
 
@@ -85,9 +85,7 @@ extension Visit {
 }
 
 extension Outlook {
-    var age: String {
-        "observed \(Words.duration(milliseconds: max(1_000, Timestamp.now.rawValue - computedAt.rawValue))) ago"
-    }
+    var age: String { computedAt.asObservation }
 
     fileprivate var valueTiles: Tiles {
         let missed = objectiveCount - metObjectiveCount
@@ -104,5 +102,17 @@ extension Outlook {
                 figure: objectiveCount == 0 ? "None set" : "\(metObjectiveCount) of \(objectiveCount)",
                 meaning: "for completeness and freshness", isWarning: missed > 0),
         ])
+    }
+}
+
+extension Monthly {
+    fileprivate var explanation: String {
+        tariff.explanation + (computedAt.map { " The figures were \($0.asObservation)." } ?? "")
+    }
+}
+
+extension Timestamp {
+    fileprivate var asObservation: String {
+        "observed \(Words.duration(milliseconds: Swift.max(1_000, Timestamp.now.rawValue - rawValue))) ago"
     }
 }
