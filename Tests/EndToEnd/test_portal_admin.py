@@ -8,35 +8,13 @@ import time
 
 import pytest
 import requests
-from browser import Browser
 from confluent_kafka.admin import AdminClient, NewTopic
 from portal import PASSWORD, Account, Pages, Portal
 from tenant_clients import Team, answered, until, values
+from visitor import Visitor
 
 PAGES = ["admin", "admin/risks", "admin/teams", "admin/default-quota", "admin/policies", "admin/policies/new",
          "admin/access-rules", "admin/audit"]
-
-
-class Window(Browser):
-    """A browser that is signed in to one portal at a time."""
-
-    def sign_in(self, account):
-        self.address = account.address
-        self.call("Network.clearBrowserCookies")
-        self.visit("sign-in")
-        self.fill("#email", account.email)
-        self.fill("#password", PASSWORD)
-        self.press("Enter", loads=True)
-
-    def visit(self, path):
-        self.open(f"{self.address}/{path}")
-
-    def reload_until(self, path, text):
-        until(lambda: self.visit(path) or text in self.text())
-
-    def look(self, name):
-        self.check()
-        self.screenshots(f"admin-{name}")
 
 
 @pytest.fixture(scope="module")
@@ -48,7 +26,7 @@ def portal():
 
 @pytest.fixture(scope="module")
 def window():
-    window = Window()
+    window = Visitor()
     window.show(1280)
     yield window
     window.close()
@@ -76,7 +54,7 @@ def test_see_brokers_and_their_health(portal, browser):
     browser.click("=Administration")
     browser.wait_for("#cluster", "Broker 1 running")
     assert "1 of 1" in browser.text("#cluster") and "active" in browser.text("#cluster")
-    browser.look("clusters")
+    browser.examine("admin-clusters")
     (health,) = answered(portal.account().get("health"))["items"]
     assert health["environment"] == "production" and health["state"] in ("healthy", "degraded")
 
@@ -119,7 +97,7 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     browser.visit("admin/risks")
     browser.wait_for("#risks", "Partition")
     browser.wait_for("#important tbody tr", orders)
-    browser.look("risks")
+    browser.examine("admin-risks")
     pages = Pages(portal.address, admin)
     for link in browser.run("[...document.querySelectorAll('#risks td:last-child a')].map(one => one.href)"):
         assert pages.session.get(link).status_code == 200, link
@@ -127,7 +105,7 @@ def test_see_risks_and_the_most_important_topics(portal, browser):
     browser.wait_for("#important tbody tr", clicks)
     browser.click("=See its partitions")
     assert "1.5 MB" in browser.text()
-    browser.look("replicas")
+    browser.examine("admin-replicas")
     browser.visit("admin/risks?kind=noOwner")
     browser.click("=Give it a team")
     assert browser.run("document.querySelector('form[action$=\"/owner\"]') !== null")
@@ -142,12 +120,12 @@ def test_all_teams_are_listed_and_their_quotas_changed(portal, browser):
     browser.fill("#partitions", "many")
     browser.click("=Save")
     assert "number of partitions above 0" in browser.text()
-    browser.look("quota")
+    browser.examine("admin-quota")
     browser.fill("#partitions", "40")
     browser.click("=Save")
     assert team.get(f"tenants/{team.name}")["quota"] == {"producedBytesPerSecond": 1_500_000, "partitions": 40}
     assert "writes 1.5 MB/s, 40 partitions" in browser.text()
-    browser.look("teams")
+    browser.examine("admin-teams")
 
     # A limit that the tool has set in binary units survives the form.
     assert portal.administrator.call("PUT", "default-quota", {"storedBytes": 1 << 40}).ok
@@ -169,9 +147,9 @@ def test_a_policy_is_previewed_saved_and_removed(portal, browser):
     assert "lots" in browser.text("#problem")
     browser.fill("#rules", "Partitions = 1..2\r\n\r\nretention.ms=..30d")
     browser.wait_for("#summary", wide)
-    browser.look("policy")
+    browser.examine("admin-policy")
     browser.click("=Save")
-    browser.look("policies")
+    browser.examine("admin-policies")
     policy = {"name": "narrow", "topics": f"{team.name}.*", "rules": {"partitions": "1..2", "retention.ms": "..30d"}}
     assert policy in json.loads(portal.node.myelin("policy", "list", "--output", "json").stdout)["policies"]
     assert policy in team.get("policies")["items"]
@@ -199,7 +177,7 @@ def test_drift_is_listed_and_a_topic_that_a_client_makes_is_none(portal, browser
     until(lambda: guest.name in repaired(), 60)
     assert maker.name not in repaired()
     browser.reload_until("admin/access-rules", f"allow read on topic {topic}")
-    browser.look("access-rules")
+    browser.examine("admin-access-rules")
 
 
 def test_the_audit_log_tells_two_accounts_of_one_address_apart(portal, browser):
@@ -226,7 +204,7 @@ def test_the_audit_log_tells_two_accounts_of_one_address_apart(portal, browser):
     browser.fill("#filter-user", email)
     browser.press("Enter", loads=True)
     browser.wait_for("main", "deleted account")
-    browser.look("audit")
+    browser.examine("admin-audit")
     browser.click("main tbody tr a")
     assert email in browser.text() and "deleted account" not in browser.text()
 
@@ -267,7 +245,7 @@ def test_an_outage_shows_on_every_page_and_refuses_changes_with_its_cause(own_cl
         assert "2 of 3 brokers do not answer" in window.text("body"), page
         assert "This has to wait" not in window.text() and "is stored" not in window.text(), page
     window.wait_for("#cluster", "1 of 3")
-    window.look("outage")
+    window.examine("admin-outage")
     refusal = requests.post(f"{admin.url}/tokens", json={"email": admin.email, "password": PASSWORD})
     assert "2 of 3 brokers do not answer, so the portal cannot store changes" in answered(refusal, 503)["detail"]
 

@@ -11,11 +11,11 @@ from decimal import ROUND_HALF_UP, Decimal
 
 import httpx2
 import pytest
-from browser import Browser
 from mcp import Client
 from mcp.client.streamable_http import streamable_http_client
-from portal import PASSWORD, Portal
+from portal import Portal
 from tenant_clients import Team, answered, until
+from visitor import Visitor
 
 MONTH = f"{datetime.now(UTC):%Y-%m}"
 LATEST = "2026-07-28"
@@ -209,37 +209,9 @@ def test_the_transport_refuses_what_the_specification_says(portal):
 # Money
 
 
-class Visitor(Browser):
-    def __init__(self, portal):
-        super().__init__()
-        self.address = portal.address
-        self.show(1280)
-
-    def sign_in(self, account):
-        self.call("Network.clearBrowserCookies")
-        self.visit("sign-in")
-        self.fill("#email", account.email)
-        self.fill("#password", PASSWORD)
-        self.press("Enter", loads=True)
-
-    def visit(self, path):
-        self.open(f"{self.address}/{path}")
-
-    def reload_until(self, path, text):
-        """The worker computes forecasts and reuse in the background, and on a busy machine rests up to five minutes."""
-        until(lambda: self.visit(path) or text in self.text(), 330)
-
-    def choose(self, name, value):
-        self.run(f"document.querySelector({json.dumps(name)}).value = {json.dumps(value)}")
-
-    def examine(self, name):
-        self.check()
-        self.screenshots(name)
-
-
 @pytest.fixture(scope="module")
 def browser(portal):
-    browser = Visitor(portal)
+    browser = Visitor(portal.address)
     yield browser
     browser.close()
 

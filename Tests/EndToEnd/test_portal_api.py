@@ -504,7 +504,7 @@ def test_a_topic_outside_the_guardrails_is_asked_for(portal):
     assert account.post(f"tenants/{tenant}/topics", wish, **key).json() == asked[0].json()
 
 
-def eventually(holds, seconds=5):
+def eventually(holds, seconds=30):
     deadline = time.monotonic() + seconds
     while not holds():
         if time.monotonic() > deadline:

@@ -9,10 +9,10 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
-from browser import Browser
 from confluent_kafka import TopicPartition
-from portal import PASSWORD, Portal
+from portal import Portal
 from tenant_clients import Team, answered, until, values
+from visitor import Visitor
 
 MONTH = f"{datetime.now(UTC):%Y-%m}"
 MARKUP = "</text><b>\"&"
@@ -42,29 +42,6 @@ class Company:
         return f"{team.get(f'tenants/{team.name}/budget')['spent'] / 100:,.2f} USD"
 
 
-class Visitor(Browser):
-    """A browser without scripts."""
-
-    def __init__(self, portal):
-        super().__init__(scripts=False)
-        self.address = portal.address
-        self.show(1280)
-
-    def sign_in(self, account):
-        self.call("Network.clearBrowserCookies")
-        self.visit("sign-in")
-        self.fill("#email", account.email)
-        self.fill("#password", PASSWORD)
-        self.press("Enter", loads=True)
-
-    def visit(self, path):
-        self.open(f"{self.address}/{path}")
-
-    def reload_until(self, path, text):
-        """A busy machine may leave a part out of a topic's page, and usage takes a moment to be reported."""
-        until(lambda: self.visit(path) or text in self.run("document.body.textContent"))
-
-
 @pytest.fixture(scope="module")
 def portal():
     portal = Portal(**{"myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0, "myelin.audit.enable": "true"})
@@ -79,7 +56,7 @@ def company(portal):
 
 @pytest.fixture(scope="module")
 def browser(portal):
-    browser = Visitor(portal)
+    browser = Visitor(portal.address, scripts=False)
     yield browser
     browser.close()
 

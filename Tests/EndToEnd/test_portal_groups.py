@@ -9,10 +9,10 @@ from datetime import UTC, datetime
 from urllib.parse import quote
 
 import pytest
-from browser import Browser
 from confluent_kafka import Consumer, TopicPartition
-from portal import PASSWORD, Portal
+from portal import Portal
 from tenant_clients import Team, answered, until, values
+from visitor import Visitor
 
 HOUR = 3_600_000
 ADDRESS = "ann@secret.example"
@@ -52,30 +52,6 @@ def spring(topic, offset, message="For input string: ten"):
         ("kafka_dlt-exception-cause-fqcn", "java.lang.NumberFormatException")]
 
 
-class Visitor(Browser):
-    def __init__(self, portal):
-        super().__init__()
-        self.address = portal.address
-        self.show(1280)
-
-    def sign_in(self, team):
-        self.call("Network.clearBrowserCookies")
-        self.visit("sign-in")
-        self.fill("#email", team.account.email)
-        self.fill("#password", PASSWORD)
-        self.press("Enter", loads=True)
-
-    def visit(self, path):
-        self.open(f"{self.address}/{path}")
-
-    def reload_until(self, path, text):
-        until(lambda: self.visit(path) or text in self.run("document.body.textContent"))
-
-    def examine(self, name):
-        self.check()
-        self.screenshots(name)
-
-
 class Company:
     """`reports` reads the orders of `shop`, which are up to three days old."""
 
@@ -102,14 +78,14 @@ def company(portal):
 
 @pytest.fixture(scope="module")
 def browser(portal):
-    browser = Visitor(portal)
+    browser = Visitor(portal.address)
     yield browser
     browser.close()
 
 
 def test_see_lag(portal, company, browser):
     group = commit(company.daily, "main / <b>ü", {company.topic: 3})
-    browser.sign_in(company.reports)
+    browser.sign_in(company.reports.account)
     browser.reload_until("groups", group)
     browser.examine("groups")
     browser.click(f"={group}")
@@ -118,7 +94,7 @@ def test_see_lag(portal, company, browser):
     browser.examine("group")
     assert [sample["lag"] for sample in tool(portal, company.reports, "group", "history", group)["samples"]][-1] == 2
 
-    browser.sign_in(company.shop)
+    browser.sign_in(company.shop.account)
     browser.visit(f"topics/{company.topic}/groups")
     browser.examine("consumers")
     browser.click(f"={group}")
@@ -150,7 +126,7 @@ def test_a_group_is_for_its_team_and_its_lag_for_the_owners_of_the_topic(portal,
 
 def test_replay_from_yesterday(company, browser):
     group = commit(company.daily, "replay", {company.topic: 5})
-    browser.sign_in(company.reports)
+    browser.sign_in(company.reports.account)
     browser.visit(f"groups/{group}")
     browser.click("=Replay")
     browser.fill("#to", "last Tuesday")
@@ -191,7 +167,7 @@ def test_records_in_partitions_without_a_commit_are_told(portal, browser):
     assert not job.write(topic, [{"value": "order", "partition": partition} for partition in (0, 0, 1, 1, 1)])
     group = commit(job, "main", {topic: 1})
     assert answered(team.account.post(f"groups/{group}/reset", {"to": "latest", "dryRun": True}))["skipped"] == 4
-    browser.sign_in(team)
+    browser.sign_in(team.account)
     browser.visit(f"groups/{group}")
     assert "The lag leaves out 3 records in 1 partition" in browser.text()
 
@@ -212,7 +188,7 @@ def test_dead_letters_show_their_reasons_and_are_sent_again_once(portal, browser
         {"headers": [("__dlq.errors.topic", topic), ("__dlq.errors.message", "Offset rejected by client.")]},
         {"value": "no headers"}])
     group = commit(job, "billing", {topic: 0})
-    browser.sign_in(team)
+    browser.sign_in(team.account)
     browser.visit(f"groups/{group}")
     browser.click(f"={dead}")
     for text in ("NumberFormatException", "partition 1, offset 1200", "Unknown magic byte", "no copy of the record"):
@@ -273,7 +249,7 @@ def test_follow_a_pipeline(portal, browser):
     mail.read(orders, 4, "mail", partition=0)
     until(lambda: sum(bool(edge["groups"]) for edge in team.get(f"topics/{carts}/lineage", depth=3)["graph"]["edges"]) == 3)
 
-    browser.sign_in(team)
+    browser.sign_in(team.account)
     for text in (invoices, "3 hours behind, stopped"):
         browser.reload_until(f"topics/{carts}/lineage", text)
     browser.examine("lineage")
@@ -285,7 +261,7 @@ def test_follow_a_pipeline(portal, browser):
     assert "The first hop that differs" in browser.text() and billing.name in browser.text()
     browser.examine("pipeline")
 
-    browser.sign_in(Team(portal, "outside"))
+    browser.sign_in(Team(portal, "outside").account)
     browser.visit(f"topics/{orders}/lineage")
     assert "Only the teams that own or use" in browser.text() and billing.name not in browser.text()
 
@@ -295,7 +271,7 @@ def test_check_completeness(portal, browser):
     topic, job = team.topic("orders"), team.application("job")
     assert not job.write(topic, aged(2, 2, 2))
     job.read(topic, 1, "slow", partition=0)
-    browser.sign_in(team)
+    browser.sign_in(team.account)
     # The brokers report the writes and the read a moment later.
     until(lambda: (audit := team.get(f"topics/{topic}/completeness"))["written"] == 3 and audit["groups"] and not audit["gaps"])
     browser.visit(f"topics/{topic}/completeness")

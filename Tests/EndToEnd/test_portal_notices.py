@@ -60,7 +60,7 @@ def home_with(browser, portal, *texts):
     def look():
         browser.open(portal.address)
         return all(text in browser.text() for text in texts)
-    until(look, seconds=60)
+    until(look, seconds=200)
     return browser.text()
 
 

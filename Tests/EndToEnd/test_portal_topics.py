@@ -5,11 +5,11 @@ import json
 import subprocess
 
 import pytest
-from browser import Browser
 from node import BINARIES, Node, clean_environment
 from portal import Portal
 from tenant_clients import Team, answered, until, values
-from test_portal_pages import register, run, sign_in, snippet, start
+from test_portal_pages import register, run, snippet, start
+from visitor import Visitor
 
 DAY = 86_400_000
 
@@ -27,21 +27,16 @@ def portal():
         staging.close()
 
 
-class Window(Browser):
+class Window(Visitor):
     """The one browser of this file, in which people take turns."""
-
-    def __init__(self, portal):
-        super().__init__()
-        self.portal = portal
-        self.show(1280)
 
     def become(self, account):
         self.call("Network.clearBrowserCookies")
         if account:
-            sign_in(self, self.portal, account.email)
+            self.sign_in(account)
 
     def visit(self, page):
-        self.open(f"{self.portal.address}/{page}")
+        super().visit(page)
         return self.text()
 
     def await_text(self, page, text):
@@ -50,20 +45,13 @@ class Window(Browser):
     def value(self, field):
         return self.run(f"document.querySelector({json.dumps(field)}).value")
 
-    def choose(self, field, value):
-        self.run(f"document.querySelector({json.dumps(field)}).value = {json.dumps(value)}")
-
     def listed(self):
         return self.run("[...document.querySelectorAll('.listing tbody th a')].map(one => one.innerText)")
-
-    def inspect(self, name):
-        self.check()
-        self.screenshots(f"topics-{name}")
 
 
 @pytest.fixture(scope="module")
 def browser(portal):
-    browser = Window(portal)
+    browser = Window(portal.address)
     yield browser
     browser.close()
 
@@ -109,7 +97,7 @@ def test_ask_for_and_approve_access(portal, browser):
     browser.become(newcomer)
     assert "orderId" not in browser.await_text(f"topics/{topic}", "Records written per hour")
     assert browser.run("document.querySelector('main a[rel=noreferrer]').href") == "https://chat.example.com/shop"
-    browser.inspect("outsider")
+    browser.examine("topics-outsider")
     browser.click("=Ask for access")
     browser.click("=Make an application")
     browser.fill("#team", "parcels")
@@ -118,19 +106,19 @@ def test_ask_for_and_approve_access(portal, browser):
     browser.click("=Go on")
     browser.fill("#purpose", "Parcels leave\nonce an order is paid.")
     browser.choose("#expires", "2090-01-31")
-    browser.inspect("ask")
+    browser.examine("topics-ask")
     browser.click("=Ask for access")
     first = browser.run("location.pathname").rpartition("/")[2]
     assert "request.opened" in [notice["type"] for notice in shop.get("notices")["items"]]
 
     browser.become(shop.account)
     assert "holds personal data" in browser.visit(f"requests/{first}")
-    browser.inspect("request")
+    browser.examine("topics-request")
     browser.click("=Approve")
     assert "parcels.sender\tread\t31 January 2090" in browser.visit(f"topics/{topic}/access")
-    browser.inspect("access")
+    browser.examine("topics-access")
     assert "a@example.com" not in browser.visit(f"topics/{topic}")
-    browser.inspect("overview")
+    browser.examine("topics-overview")
     assert "request.settled" in [notice["type"] for notice in answered(newcomer.get("notices"))["items"]]
 
     # A later date extends the access, and an earlier one is refused in words.
@@ -183,7 +171,7 @@ def test_search_by_field_or_tag(portal, browser):
     browser.click("th a[href*=rate]")
     assert browser.listed() == [public, secret]
     browser.visit("topics")
-    browser.inspect("list")
+    browser.examine("topics-list")
 
     bank.grant(guest.application("reader"), secret)
     listed = json.loads(tool(portal, guest.account, "topic", "search", "iban", "--output", "json").stdout)
@@ -201,7 +189,7 @@ def test_change_retention_or_partitions(portal, browser):
     browser.become(team.account)
     browser.visit(f"topics/{topic}/edit")
     assert browser.value(retention) == "7 days"
-    browser.inspect("settings")
+    browser.examine("topics-settings")
     browser.fill("#description", "Bookings")
     browser.fill(retention, "0")
     browser.click("=Save")
@@ -239,7 +227,7 @@ def test_a_new_topic_is_told_its_policy_in_days_and_an_exception_has_a_reason(po
     assert "It keeps records for 7 days. Its partitions cost" in browser.text("#summary")
     browser.fill("[name='retention.ms']", "-1")
     browser.wait_for("[id='retention.ms-help']", "Retention is for ever; use 30 days or less. Take 30 days")
-    browser.inspect("new")
+    browser.examine("topics-new")
     browser.click("=Create the topic")
     assert "needs an exception" in browser.text("#reason-help")
     browser.fill("#reason", "The law demands it.")
@@ -269,7 +257,7 @@ def test_a_topic_is_promoted_with_its_schema(portal, browser):
     browser.visit(f"topics/{topic}?environment=staging")
     browser.click("=Promote")
     assert "Retention\t–\t3 days" in browser.text()
-    browser.inspect("promotion")
+    browser.examine("topics-promotion")
     browser.click("=Promote to production")
     there = team.get(f"topics/{topic}")
     assert (there["maskedFields"], there["live"]["partitions"], there["live"]["retentionMilliseconds"]) == (["driver"], 2, 3 * DAY)
@@ -308,7 +296,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     assert "being retired" in browser.visit(f"topics?team={owner.name}")
     browser.visit(f"topics/{topic}")
     assert "may retire" in browser.text(".banner") and "Keep it" not in browser.text()
-    browser.inspect("retiring")
+    browser.examine("topics-retiring")
     told("may retire")
     wish = {"application": application.name, "operation": "write", "purpose": "More"}
     assert "being retired" in answered(reader.account.post(f"topics/{topic}/access", wish), 409)["detail"]
@@ -320,7 +308,7 @@ def test_retire_and_restore_a_topic(portal, browser):
     browser.become(owner.account)
     browser.visit("topics")
     browser.click("=Idle and retired")
-    browser.inspect("idle")
+    browser.examine("topics-idle")
     browser.click("=Restore")
     reaches("restored")
     assert "record 2" in browser.visit(f"topics/{topic}")
