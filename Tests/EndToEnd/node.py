@@ -113,7 +113,8 @@ class Node:
             self.kill()
         if self.owns_data:
             shutil.rmtree(self.data, ignore_errors=True)
-        release(self.kafka_port, self.rpc_port, self.admin_port, self.portal_port, self.registry_port)
+        # The Kafka port stays claimed, because a client that a test has not closed goes on calling it.
+        release(self.rpc_port, self.admin_port, self.portal_port, self.registry_port)
 
     def resident_kibibytes(self, at_peak=False):
         for line in Path(f"/proc/{self.process.pid}/status").read_text().splitlines():

@@ -88,9 +88,10 @@ def test_rates_hold_for_all_brokers_together(secure):
     create(secure, "shop.orders", 3)
     secure.myelin("quota", "set", "--tenant", "shop", "--produce", str(RATE), "--fetch", str(RATE))
     writer, reader = application(secure, "shop.writer"), application(secure, "shop.reader")
-    # Four seconds' worth. With the quota on each of the three brokers it would take little more than one.
-    assert seconds_of(lambda: produce(writer, "shop.orders", 1_200)) > 2.5
-    assert seconds_of(lambda: consume(reader | {"max.partition.fetch.bytes": 20_000}, "shop.orders", 1_200)) > 2.5
+    # Ten seconds' worth. With the quota on each of the three brokers it would take about three. The rest of the margin
+    # is for the burst, and for the two seconds in which the brokers find their shares.
+    assert seconds_of(lambda: produce(writer, "shop.orders", 3_000)) > 5
+    assert seconds_of(lambda: consume(reader | {"max.partition.fetch.bytes": 20_000}, "shop.orders", 3_000)) > 5
     for quota in ("producer_byte_rate", "consumer_byte_rate"):
         assert sum(numbers(secure, "throttle_seconds_total", "shop", quota).values()) > 0
 
