@@ -10,12 +10,14 @@ extension TableRows {
         return try String.fetchAll(database.cachedStatement(sql: sql), arguments: [kind, value])
     }
 
-    /// Ids of the rows of a kind in which every word of `text` is a prefix of some word, in no particular order.
+    /// Ids of the rows of a kind in which every word of `text` is a prefix of some word, ascending.
     ///
     /// - Parameter inTitle: Whether only the first searched field counts.
     public func ids(_ kind: String, containing text: String, inTitle: Bool = false) throws -> [String] {
         guard let words = Self.query(text) else { return [] }
-        let sql = "SELECT id FROM words CROSS JOIN rows ON number = words.rowid WHERE words MATCH ? AND kind = ?"
+        let sql = """
+            SELECT id FROM words CROSS JOIN rows ON number = words.rowid WHERE words MATCH ? AND kind = ? ORDER BY id
+            """
         return try String.fetchAll(
             database.cachedStatement(sql: sql), arguments: [inTitle ? "title : (\(words))" : words, kind])
     }

@@ -111,26 +111,29 @@ extension StoredRows {
     fileprivate func topicIDs(
         _ query: TopicQuery, _ search: TopicSearch, hidingFieldsOf hidden: Set<String>, for account: Account
     ) throws -> [String] {
+        // Each is ascending. SQLite sorts thousands of ids much faster than this unoptimized module.
         var conditions: [[String]] = []
         if let tenant = query.tenant { conditions.append(try topicIDs(where: "tenant", is: tenant)) }
         if let wanted = query.classification { conditions.append(try topicIDs(classified: wanted)) }
-        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantsJoined(by: account))) }
+        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantsJoined(by: account)).sorted()) }
         var hasFieldHits = false
         for word in search.words {
             let byField = try rows.ids(TopicFields.kind, containing: word).filter { !hidden.contains($0) }
             let byTag = try search.classification(namedBy: word).map(topicIDs(classified:)) ?? []
-            conditions.append(try rows.ids(OwnedTopic.kind, containing: word) + byField + byTag)
+            let byWord = try rows.ids(OwnedTopic.kind, containing: word)
+            conditions.append(byField.isEmpty && byTag.isEmpty ? byWord : Set(byWord + byField + byTag).sorted())
             hasFieldHits = hasFieldHits || !byField.isEmpty
         }
         // A subject of the registry need not have a topic.
         if hasFieldHits { conditions.append(try rows.ids(OwnedTopic.kind)) }
-        var ids =
-            try conditions.first.map { conditions.dropFirst().reduce(Set($0)) { $0.intersection($1) }.sorted() }
-            ?? rows.ids(OwnedTopic.kind)
+        var ids = try conditions.first ?? rows.ids(OwnedTopic.kind)
+        for condition in conditions.dropFirst() { ids = ids.filter(Set(condition).contains) }
         if let prefix = query.environment.map({ OwnedTopic.id($0, "") }) { ids.removeAll { !$0.hasPrefix(prefix) } }
         guard query.order == nil, !search.words.isEmpty else { return ids }
         let byName = Set(try rows.ids(OwnedTopic.kind, containing: query.search, inTitle: true))
-        return ids.filter(byName.contains) + ids.filter { !byName.contains($0) }
+        var (named, others): ([String], [String]) = ([], [])
+        for id in ids { if byName.contains(id) { named.append(id) } else { others.append(id) } }
+        return named + others
     }
 
     /// The topics for which `TopicView.showsSchemas` is false.
