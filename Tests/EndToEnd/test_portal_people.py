@@ -3,13 +3,13 @@
 
 import json
 import re
-import time
 
 import pytest
 import requests
 from cluster import Cluster
 from node import Node
 from portal import PASSWORD, Account, Portal
+from tenant_clients import until
 
 NEW_PASSWORD = "staple of the day"
 
@@ -54,14 +54,6 @@ def tool(portal, account, *arguments, **options):
 
 def logs_in(portal, email, password):
     return Account(portal.address).post("tokens", {"email": email, "password": password}).status_code == 201
-
-
-def until(condition, seconds=30):
-    deadline = time.monotonic() + seconds
-    while not (found := condition()):
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
-    return found
 
 
 def test_an_invited_address_needs_the_link(portal):

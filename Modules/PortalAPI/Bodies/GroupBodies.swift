@@ -2,7 +2,7 @@
 
 package import Text
 
-/// A consumer group. Somebody who only owns a topic that it reads gets that topic's partitions, and nameless members.
+/// A consumer group. A caller who only owns a topic that it reads gets that topic's partitions, and nameless members.
 package struct GroupBody: APIBody {
     package struct Member: Codable, Sendable {
         package var id, clientId, host: String

@@ -7,7 +7,7 @@ package struct StartPlan: Sendable {
     package let team, application: String
     /// Counts only for a new team.
     package let costCentre: String
-    /// Nil for a user who only wants to read.
+    /// Nil if the new team only reads other teams' topics.
     package let topic: TopicPlan?
 
     package init(team: String, costCentre: String = "", application: String, topic: TopicPlan?) {

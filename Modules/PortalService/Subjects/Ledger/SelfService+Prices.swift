@@ -86,7 +86,7 @@ extension SelfService {
     }
 }
 
-// MARK: Who sees costs
+// MARK: The accounts that see costs
 
 extension Account {
     package func checkSeesAllCosts() throws {

@@ -140,7 +140,7 @@ extension StoredRows {
     /// rules that stop applications during a retirement do not stop it.
     fileprivate func requireSender(to topic: OwnedTopic, _ account: Account) throws {
         let writers = try access(to: topic).filter { $0.operation == .write && $0.state == .ready }
-        let tenants = [topic.tenant] + writers.map { String($0.application.prefix { $0 != "." }) }
+        let tenants = [topic.tenant] + writers.map(\.application.tenantPrefix)
         guard try tenants.contains(where: { try role(of: account, in: $0) ?? .viewer >= .developer }) else {
             throw TenancyRefusal.forbidden(needs: "the role 'developer' in a tenant that may write to '\(topic.name)'")
         }

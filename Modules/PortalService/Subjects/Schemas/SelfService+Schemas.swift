@@ -168,7 +168,7 @@ extension SelfService {
         guard operation == .read else { return SchemaCheck.Breakage(reasons: reasons, applications: applications) }
         let groups = try await environment.topic(topic.name, readers: true).readers.map(\.group)
         for group in groups {
-            // Until the brokers have reported who commits for it, a group belongs to its tenant's only reader.
+            // Until the brokers have reported its application, a group belongs to its tenant's only reading one.
             let own = applications.indices.filter { group.hasPrefix("\(applications[$0].tenant).") }
             let seen = applications.indices.filter {
                 groupUsers[group]?.contains(applications[$0].application) ?? false

@@ -115,7 +115,7 @@ extension StoredRows {
         var conditions: [[String]] = []
         if let tenant = query.tenant { conditions.append(try topicIDs(where: "tenant", is: tenant)) }
         if let wanted = query.classification { conditions.append(try topicIDs(classified: wanted)) }
-        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantsJoined(by: account)).sorted()) }
+        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantNames(of: account)).sorted()) }
         var hasFieldHits = false
         for word in search.words {
             let byField = try rows.ids(TopicFields.kind, containing: word).filter { !hidden.contains($0) }
@@ -140,7 +140,7 @@ extension StoredRows {
     fileprivate func topicsWithHiddenSchemas(for account: Account) throws -> Set<String> {
         guard !account.isPlatformAdmin else { return [] }
         var hidden = Set(try OwnedTopic.Classification.allCases.filter(\.isRestricted).flatMap(topicIDs(classified:)))
-        let tenants = try tenantsJoined(by: account)
+        let tenants = try tenantNames(of: account)
         hidden.subtract(try topicIDs(ofTenants: tenants))
         for tenant in tenants {
             for request in try all(
@@ -154,11 +154,7 @@ extension StoredRows {
         return hidden
     }
 
-    func tenantsJoined(by account: Account) throws -> [String] {
-        try all(Member.self, where: "account", is: account.email).map(\.tenant)
-    }
-
-    private func topicIDs(ofTenants tenants: [String]) throws -> [String] {
+    private func topicIDs(ofTenants tenants: Set<String>) throws -> [String] {
         try tenants.flatMap { try topicIDs(where: "tenant", is: $0) }
     }
 

@@ -188,8 +188,8 @@ extension StoredRows {
         var view = TopicView(topic: topic, owner: try find(Tenant.self, topic.tenant))
         view.role = try role(of: account, in: topic.tenant)
         let access = try access(to: topic)
-        let tenants = Set(try tenantsJoined(by: account))
-        view.ownAccess = access.filter { tenants.contains(String($0.application.prefix { $0 != "." })) }
+        let tenants = try tenantNames(of: account)
+        view.ownAccess = access.filter { tenants.contains($0.application.tenantPrefix) }
         view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }
         view.retirement = try retirements(of: name, in: environment).last {
