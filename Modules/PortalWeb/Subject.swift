@@ -11,7 +11,8 @@ package struct Subject: Sendable {
     /// In the order of the OpenAPI document.
     package static let all: [Subject] = [
         .home, .accounts, .tenants, .notices, .webhooks, .applications, .topics, .records, .groups, .schemas,
-        .requests, .usage, .ledger, .lineage, .retirement, .completeness, .platform,
+        .requests, .usage, .ledger, .lineage, .retirement, .completeness, .products, .contracts, .useCases, .patterns,
+        .community, .search, .adoption, .platform,
     ]
 
     var routes: @Sendable (APIServer) -> [Route] = { _ in [] }

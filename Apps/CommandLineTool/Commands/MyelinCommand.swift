@@ -33,6 +33,8 @@ struct MyelinCommand: ParsableCommand {
             CostCentreCommand.self, NoticeCommand.self, WebhookCommand.self,
             LineageCommand.self, CompletenessCommand.self, ObjectiveCommand.self, IdleCommand.self, RisksCommand.self,
             RankingCommand.self, RetireCommand.self,
+            ProductCommand.self, UseCaseCommand.self, PatternCommand.self, PostCommand.self, SearchCommand.self,
+            AdoptionCommand.self,
             PlanCommand.self, ApplyCommand.self, ExportCommand.self, CertsCommand.self,
             BenchCommand.self, DoctorCommand.self, ConfigCommand.self, CompletionsCommand.self, VersionCommand.self,
         ])

@@ -33,7 +33,10 @@ struct Layout: PageContent {
     var crumbs: [PageLink] = []
 
     static func entries(at current: PageView.Place, waiting: Int, isAdministrator: Bool) -> [Entry] {
-        let places: [PageView.Place] = [.home, .topics, .groups, .applications, .requests, .teams, .costs]
+        let places: [PageView.Place] = [
+            .home, .products, .topics, .groups, .applications, .requests, .teams, .costs, .useCases, .patterns,
+            .community, .adoption,
+        ]
         return (places + (isAdministrator ? [.admin] : [])).compactMap { place in
             guard let link = place.link else { return nil }
             return Entry(

@@ -5,6 +5,7 @@ struct PageView: Sendable {
     /// A part of the portal, as the menu has it.
     enum Place: Sendable, CaseIterable {
         case home, topics, groups, applications, requests, teams, costs, admin, account, none
+        case products, useCases, patterns, community, adoption
 
         /// Its first page.
         var link: PageLink? {
@@ -16,6 +17,11 @@ struct PageView: Sendable {
             case .requests: PageLink("Requests", .requests)
             case .teams: PageLink("Teams", .teams)
             case .costs: PageLink("Costs", .costs)
+            case .products: PageLink("Products", .products)
+            case .useCases: PageLink("Use cases", .useCases)
+            case .patterns: PageLink("Patterns", .patterns)
+            case .community: PageLink("Community", .community)
+            case .adoption: PageLink("Adoption", .adoption)
             case .admin: PageLink("Administration", .admin)
             case .account: PageLink("Account", .account)
             case .none: nil
