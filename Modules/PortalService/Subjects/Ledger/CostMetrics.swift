@@ -11,6 +11,8 @@ package final class CostMetrics: Sendable {
     /// The same round's figures for the pages; nil until the first round.
     let outlook = Mutex<Outlook?>(nil)
     let bills = Mutex<Monthly<[Bill]>?>(nil)
+    /// The usage and the costs of the last 30 days, which a job of their own computes.
+    let recent = Mutex<UsageRound?>(nil)
 
     /// Empty until the worker's first round.
     package var text: String { cached.withLock { $0 } }

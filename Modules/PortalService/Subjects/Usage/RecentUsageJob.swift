@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import Primitives
+internal import Synchronization
+internal import Tables
+internal import Usage
+internal import UsageStore
+
+/// The usage of the last 30 days as one round of `Job.recentUsage` has found it.
+struct UsageRound: Sendable {
+    var usage: RecentUsage
+    /// The time of the latest report that `usage` has; nil if there is none.
+    var reportedAt: Timestamp?
+    /// Grows with each round.
+    var number: Int
+}
+
+extension SelfService {
+    /// From memory; nil until the job's first round. The caller checks access.
+    var recentUsage: RecentUsage? { costMetrics.recent.withLock { $0?.usage } }
+
+    /// Reads the index, for the topics and the applications of one tenant. The caller checks access.
+    func recentUsage(ofTenant tenant: String) async throws -> RecentUsage {
+        let now = Timestamp.now
+        var tally = RecentUsage.Tally()
+        tally.add(try await flows(ofTenant: tenant, in: RecentUsage.days(upTo: Day(now))))
+        return try await store.read { [tally] in try RecentUsage(tally, at: now, pricedBy: $0) }
+    }
+}
+
+extension Job {
+    package static let recentUsage = Job { worker in
+        var watch = RecentUsageWatch(service: worker.service)
+        await worker.repeating("recent usage", seconds: 1) {
+            try await worker.awaitFirstAccount()
+            try await watch.look()
+        }
+    }
+}
+
+extension PortalWorker {
+    /// Rests a second for every 200 things that a round has handled, and at most five minutes.
+    ///
+    /// A round's work grows with that count too, so its share of a processor does not. Unlike a multiple of the
+    /// round's duration, the rest stays short in a small organisation on a busy machine.
+    static func rest(afterHandling count: Int) async throws {
+        try await Task.sleep(for: min(.milliseconds(5 * count), .seconds(300)))
+    }
+}
+
+/// Keeps the sums of the days before today, so that most rounds read only one day.
+private struct RecentUsageWatch {
+    let service: SelfService
+    private var past = RecentUsage.Tally()
+    /// The day before which `past` ends.
+    private var today: Day?
+    /// Reading the past again brings in late reports.
+    private var pastExpiresAt = ContinuousClock.now
+    /// The latest report and the position of the rows, which have the prices and the owners.
+    private var seen: [Int64?] = []
+
+    init(service: SelfService) { self.service = service }
+
+    mutating func look() async throws {
+        // The job that follows the usage logs why it cannot be read.
+        guard let coverage = try? await service.usageSources.coverage() else { return }
+        let (now, reportedAt) = (Timestamp.now, coverage.span?.upperBound)
+        let position = try await service.store.read { try $0.rows.position() }
+        let isPastDue = today != Day(now) || pastExpiresAt <= .now
+        guard isPastDue || seen != [reportedAt?.rawValue, position] else { return }
+        if isPastDue { try await readPast(before: Day(now), of: coverage) }
+        var tally = past
+        tally.add(try await service.summedFlows(in: Day(now)...Day(now)))
+        let usage = try await service.store.read { [tally] in try RecentUsage(tally, at: now, pricedBy: $0) }
+        service.costMetrics.recent.withLock {
+            $0 = UsageRound(usage: usage, reportedAt: reportedAt, number: ($0?.number ?? 0) + 1)
+        }
+        seen = [reportedAt?.rawValue, position]
+        try await PortalWorker.rest(afterHandling: usage.entries.count)
+    }
+
+    private mutating func readPast(before day: Day, of coverage: Coverage) async throws {
+        let known = Set(coverage.stretches.map(\.day))
+        var (tally, count) = (RecentUsage.Tally(), 0)
+        for earlier in RecentUsage.days(upTo: day).dropLast() where known.contains(earlier) {
+            let flows = try await service.summedFlows(in: earlier...earlier)
+            tally.add(flows)
+            count += flows.count
+        }
+        (past, today) = (tally, day)
+        pastExpiresAt = .now + min(.seconds(5) + .milliseconds(10 * count), .seconds(3 * 3_600))
+    }
+}

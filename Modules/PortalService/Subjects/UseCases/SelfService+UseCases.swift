@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Tenancy
+
+extension SelfService {
+    package func createUseCase(
+        _ name: String, of tenant: String, _ edit: UseCaseEdit, by account: Account
+    ) async throws -> UseCase {
+        let names = environments.map(\.name)
+        return try await store.change {
+            try $0.createUseCase(name, of: tenant, edit, environments: names, by: account)
+        }
+    }
+
+    package func updateUseCase(_ name: String, _ edit: UseCaseEdit, by account: Account) async throws -> UseCase {
+        let names = environments.map(\.name)
+        return try await store.change { try $0.updateUseCase(name, edit, environments: names, by: account) }
+    }
+
+    package func deleteUseCase(_ name: String, by account: Account) async throws {
+        try await store.change { try $0.deleteUseCase(name, by: account) }
+    }
+
+    package func useCase(_ name: String, editableBy account: Account) async throws -> UseCase {
+        try await store.read { try $0.useCase(name, editableBy: account) }
+    }
+}
