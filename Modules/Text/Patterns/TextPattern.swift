@@ -41,6 +41,8 @@ package struct TextPattern: Sendable {
         let lineEnd: CharacterClass
         /// Whether flags such as `(?i)`, named classes such as `\p{Alpha}`, and Java's escapes are read.
         var hasAdditions = false
+        /// Whether the syntax is that of RE2: with `[[:alpha:]]`, `\Q…\E` and `\pL`, and without lookarounds.
+        var isRE2 = false
 
         package static let ecma = Dialect(space: .space, lineEnd: .lineEnd, hasAdditions: true)
         package static let re2 = Dialect(
@@ -60,6 +62,22 @@ package struct TextPattern: Sendable {
             guard case .invalid(let reason) = error else { return }
             throw ParseError("'\(text)' is not a valid regular expression: \(reason).")
         }
+    }
+
+    /// A pattern in the syntax of RE2 that must match a whole text. It always matches in linear time.
+    package init(wholly text: String) throws(ParseError) {
+        var dialect = Dialect.re2
+        (dialect.hasAdditions, dialect.isRE2) = (true, true)
+        var parser = TextPatternParser(text, dialect: dialect)
+        var compiler = TextPatternCompiler()
+        do throws(PatternFault) {
+            try compiler.compile(.sequence([.start, try parser.parse(), .end]), isBackwards: false)
+        } catch {
+            var reason = "it is too large, or has syntax that RE2 lacks, such as lookarounds or backreferences"
+            if case .invalid(let cause) = error { reason = cause }
+            throw ParseError("'\(text)' is not a valid regular expression: \(reason).")
+        }
+        (self.text, programs) = (text, compiler.programs)
     }
 
     /// A pattern in another syntax, which the caller has parsed into `tree`. Nil if it takes too many steps.

@@ -39,10 +39,26 @@ struct TextPatternParser {
     private mutating func readSequence() throws(PatternFault) -> PatternTree {
         var parts: [PatternTree] = []
         while let character = next, character != "|", character != ")" {
+            if dialect.isRE2, take("\\Q") {
+                parts += readQuotation()
+                // A repetition behind the quotation applies to its last character.
+                if let last = parts.popLast() { parts.append(try readQuantifier(of: last)) }
+                continue
+            }
             let part = try readPart()
             parts.append(try readQuantifier(of: part))
         }
         return parts.count == 1 ? parts[0] : .sequence(parts)
+    }
+
+    /// Reads the characters up to `\E` or the end, which all stand for themselves.
+    private mutating func readQuotation() -> [PatternTree] {
+        var parts: [PatternTree] = []
+        while !take("\\E"), let character = next {
+            position += 1
+            parts.append(cased(CharacterClass(ranges: [character...character])))
+        }
+        return parts
     }
 
     private mutating func readPart() throws(PatternFault) -> PatternTree {
@@ -84,6 +100,7 @@ struct TextPatternParser {
             return tree
         }
         if take("?:") { return try rest() }
+        if dialect.isRE2, take("?=") || take("?!") || take("?<=") || take("?<!") { throw .unsupported }
         if take("?=") { return .look(try rest(), isAhead: true, isWanted: true) }
         if take("?!") { return .look(try rest(), isAhead: true, isWanted: false) }
         if take("?<=") { return .look(try rest(), isAhead: false, isWanted: true) }
@@ -108,7 +125,7 @@ struct TextPatternParser {
     private mutating func readFlags() throws(PatternFault) {
         guard dialect.hasAdditions else { throw .unsupported }
         var isOn = true
-        while let letter = next, "imsu-".unicodeScalars.contains(letter) {
+        while let letter = next, (dialect.isRE2 ? "imsU-" : "imsu-").unicodeScalars.contains(letter) {
             position += 1
             if letter == "-" { isOn = false } else if isOn { flags.insert(letter) } else { flags.remove(letter) }
         }
@@ -155,6 +172,8 @@ struct TextPatternParser {
 
     private mutating func readClass() throws(PatternFault) -> CharacterClass {
         var result = CharacterClass(isNegated: take("^"))
+        // In RE2, a `]` at the start of a class stands for itself.
+        if dialect.isRE2, take("]") { result.ranges.append("]"..."]") }
         while !take("]") {
             let first = try readMember()
             guard first.isOne, next == "-", position + 1 < text.count, text[position + 1] != "]" else {
@@ -179,10 +198,22 @@ struct TextPatternParser {
 
     private mutating func readMember() throws(PatternFault) -> CharacterClass {
         guard let character = next else { throw .invalid("a '[' has no ']'") }
+        if dialect.isRE2, take("[:") { return try readPOSIXClass() }
         position += 1
         guard character == "\\" else { return CharacterClass(ranges: [character...character]) }
         if take("b") { return CharacterClass(ranges: ["\u{8}"..."\u{8}"]) }
         guard case .character(let characters) = try readEscape() else { throw .unsupported }
+        return characters
+    }
+
+    /// Reads the rest of `[:alpha:]` or `[:^alpha:]`.
+    private mutating func readPOSIXClass() throws(PatternFault) -> CharacterClass {
+        let isNegated = take("^")
+        guard let name = read(until: ":"), take("]"), let property = UnicodeProperty.posix(name) else {
+            throw .invalid("a '[:' does not name a class")
+        }
+        var characters = CharacterClass()
+        characters.properties = [{ property($0) != isNegated }]
         return characters
     }
 
@@ -232,8 +263,8 @@ struct TextPatternParser {
             guard let letter = next, letter.properties.isAlphabetic, letter.isASCII else { throw .unsupported }
             position += 1
             return Unicode.Scalar(UInt8(letter.value % 32))
-        case "x": return try readHexadecimal(2)
-        case "u":
+        case "x" where !dialect.isRE2 || next != "{": return try readHexadecimal(2)
+        case "u", "x":
             guard take("{") else { return try readUTF16() }
             let digits = text[position...].prefix { $0 != "}" }.count
             defer { position += 1 }
@@ -270,13 +301,22 @@ struct TextPatternParser {
     }
 
     private mutating func readCategory(isNegated: Bool) throws(PatternFault) -> CharacterClass {
-        guard take("{") else { throw .unsupported }
-        guard let name = read(until: "}") else { throw .invalid("a '\\p{' has no '}'") }
+        let name = try readCategoryName()
         let property = dialect.hasAdditions ? UnicodeProperty.named(name) : UnicodeProperty.category(name)
         guard let property else { throw .unsupported }
         var characters = CharacterClass()
         characters.properties = [{ property($0) != isNegated }]
         return characters
+    }
+
+    private mutating func readCategoryName() throws(PatternFault) -> String {
+        if take("{") {
+            guard let name = read(until: "}") else { throw .invalid("a '\\p{' has no '}'") }
+            return name
+        }
+        guard dialect.isRE2, let letter = next else { throw .unsupported }
+        position += 1
+        return String(letter)
     }
 
     // MARK: Places

@@ -29,6 +29,21 @@ enum UnicodeProperty {
         }
     }
 
+    /// A class that RE2 writes as `[:name:]`. All of them hold only ASCII.
+    static func posix(_ name: String) -> Test? {
+        switch name {
+        case "alpha": ascii("A"..."Z", "a"..."z")
+        case "lower": ascii("a"..."z")
+        case "upper": ascii("A"..."Z")
+        case "word": { CharacterClass.word.contains($0) }
+        case "ascii": named("ASCII")
+        case "xdigit": named("XDigit")
+        case "alnum", "blank", "cntrl", "digit", "graph", "print", "punct", "space":
+            named(name.prefix(1).uppercased() + name.dropFirst())
+        default: nil
+        }
+    }
+
     /// A general category, or a group of them.
     static func category(_ name: String) -> Test? {
         let prefix = longNames[name] ?? name
