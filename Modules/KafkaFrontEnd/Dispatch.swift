@@ -90,6 +90,7 @@ extension BrokerShard {
         case .offsetForLeaderEpoch: try pass(&reader, context, to: offsetForLeaderEpoch)
         case .txnOffsetCommit: try pass(&reader, context, to: txnOffsetCommit)
         case .consumerGroupHeartbeat: try pass(&reader, context, to: consumerGroupHeartbeat)
+        case .shareGroupHeartbeat: try pass(&reader, context, to: shareGroupHeartbeat)
         case .getTelemetrySubscriptions: try pass(&reader, context, to: getTelemetrySubscriptions)
         case .pushTelemetry: try pass(&reader, context, to: pushTelemetry)
         // No record passes through the other APIs, so they are in a module that is built without optimisation.

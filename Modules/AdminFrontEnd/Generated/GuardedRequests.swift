@@ -197,6 +197,12 @@ extension ListTransactionsRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> { .granted }
 }
 
+extension ConsumerGroupDescribeRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.groupIDs, version) { gate.refusal(.describe, .group, $0) }
+    }
+}
+
 extension ListConfigResourcesRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.describeConfigs) { return .refused(code) }
@@ -207,6 +213,12 @@ extension ListConfigResourcesRequest: GuardedRequest {
 extension DescribeTopicPartitionsRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         return keep(\.topics, version) { gate.refusal(.describe, .topic, $0.name) }
+    }
+}
+
+extension ShareGroupDescribeRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.groupIDs, version) { gate.refusal(.describe, .group, $0) }
     }
 }
 

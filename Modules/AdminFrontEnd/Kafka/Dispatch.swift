@@ -18,6 +18,8 @@ extension BrokerShard {
     fileprivate func administer(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {
         switch context.api {
         case .describeGroups: try pass(&reader, context, to: describeGroups)
+        case .consumerGroupDescribe: try pass(&reader, context, to: consumerGroupDescribe)
+        case .shareGroupDescribe: try pass(&reader, context, to: shareGroupDescribe)
         case .listGroups: try pass(&reader, context, to: listGroups)
         case .describeAcls: try pass(&reader, context, to: describeAcls)
         case .createAcls: try pass(&reader, context, to: createAcls)
@@ -55,7 +57,7 @@ extension BrokerShard {
         case .produce, .fetch, .listOffsets, .metadata, .offsetCommit, .offsetFetch, .findCoordinator, .joinGroup,
             .heartbeat, .leaveGroup, .syncGroup, .saslHandshake, .saslAuthenticate, .apiVersions, .initProducerId,
             .addPartitionsToTxn, .addOffsetsToTxn, .endTxn, .offsetForLeaderEpoch, .txnOffsetCommit,
-            .consumerGroupHeartbeat, .getTelemetrySubscriptions, .pushTelemetry:
+            .consumerGroupHeartbeat, .shareGroupHeartbeat, .getTelemetrySubscriptions, .pushTelemetry:
             preconditionFailure("\(context.api) is not an administrative API")
         }
     }

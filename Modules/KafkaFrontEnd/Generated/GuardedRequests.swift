@@ -117,3 +117,10 @@ extension GetTelemetrySubscriptionsRequest: GuardedRequest {
 extension PushTelemetryRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> { .granted }
 }
+
+extension ShareGroupHeartbeatRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.read, .group, groupID) { return .refused(code) }
+        return .granted
+    }
+}

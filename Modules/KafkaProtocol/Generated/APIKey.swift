@@ -55,10 +55,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
     case describeTransactions = 65
     case listTransactions = 66
     case consumerGroupHeartbeat = 68
+    case consumerGroupDescribe = 69
     case getTelemetrySubscriptions = 71
     case pushTelemetry = 72
     case listConfigResources = 74
     case describeTopicPartitions = 75
+    case shareGroupHeartbeat = 76
+    case shareGroupDescribe = 77
     case addRaftVoter = 80
     case removeRaftVoter = 81
 
@@ -117,10 +120,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTransactions: "DescribeTransactions"
         case .listTransactions: "ListTransactions"
         case .consumerGroupHeartbeat: "ConsumerGroupHeartbeat"
+        case .consumerGroupDescribe: "ConsumerGroupDescribe"
         case .getTelemetrySubscriptions: "GetTelemetrySubscriptions"
         case .pushTelemetry: "PushTelemetry"
         case .listConfigResources: "ListConfigResources"
         case .describeTopicPartitions: "DescribeTopicPartitions"
+        case .shareGroupHeartbeat: "ShareGroupHeartbeat"
+        case .shareGroupDescribe: "ShareGroupDescribe"
         case .addRaftVoter: "AddRaftVoter"
         case .removeRaftVoter: "RemoveRaftVoter"
         }
@@ -181,10 +187,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTransactions: 0...0
         case .listTransactions: 0...2
         case .consumerGroupHeartbeat: 0...1
+        case .consumerGroupDescribe: 0...1
         case .getTelemetrySubscriptions: 0...0
         case .pushTelemetry: 0...0
         case .listConfigResources: 0...1
         case .describeTopicPartitions: 0...0
+        case .shareGroupHeartbeat: 1...1
+        case .shareGroupDescribe: 1...1
         case .addRaftVoter: 0...1
         case .removeRaftVoter: 0...0
         }
@@ -258,10 +267,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTransactions: 0
         case .listTransactions: 0
         case .consumerGroupHeartbeat: 0
+        case .consumerGroupDescribe: 0
         case .getTelemetrySubscriptions: 0
         case .pushTelemetry: 0
         case .listConfigResources: 0
         case .describeTopicPartitions: 0
+        case .shareGroupHeartbeat: 1
+        case .shareGroupDescribe: 1
         case .addRaftVoter: 0
         case .removeRaftVoter: 0
         }

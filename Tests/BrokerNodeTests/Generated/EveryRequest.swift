@@ -60,10 +60,13 @@ let everyRequest: [any SampleRequest.Type] = [
     DescribeTransactionsRequest.self,
     ListTransactionsRequest.self,
     ConsumerGroupHeartbeatRequest.self,
+    ConsumerGroupDescribeRequest.self,
     GetTelemetrySubscriptionsRequest.self,
     PushTelemetryRequest.self,
     ListConfigResourcesRequest.self,
     DescribeTopicPartitionsRequest.self,
+    ShareGroupHeartbeatRequest.self,
+    ShareGroupDescribeRequest.self,
     AddRaftVoterRequest.self,
     RemoveRaftVoterRequest.self,
 ]
@@ -810,6 +813,18 @@ extension ConsumerGroupHeartbeatRequest: SampleRequest {
     }
 }
 
+extension ConsumerGroupDescribeRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.describe, .group, in: 0...1)
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupIDs = [name]
+        return request
+    }
+}
+
 extension GetTelemetrySubscriptionsRequest: SampleRequest {
     static let needs: [SampleNeed] = []
 
@@ -846,6 +861,31 @@ extension DescribeTopicPartitionsRequest: SampleRequest {
         var topics = TopicRequest()
         topics.name = name
         request.topics = [topics]
+        return request
+    }
+}
+
+extension ShareGroupHeartbeatRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.read, .group, in: 1...1)
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupID = name
+        request.subscribedTopicNames = [name]
+        return request
+    }
+}
+
+extension ShareGroupDescribeRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.describe, .group, in: 1...1)
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupIDs = [name]
         return request
     }
 }

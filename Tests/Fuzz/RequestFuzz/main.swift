@@ -106,6 +106,9 @@ func check(_ api: APIKey, _ side: Side, _ reader: ByteReader, _ version: Int16, 
         case .writeTxnMarkers: WriteTxnMarkersRequest.self
         case .txnOffsetCommit: TxnOffsetCommitRequest.self
         case .consumerGroupHeartbeat: ConsumerGroupHeartbeatRequest.self
+        case .consumerGroupDescribe: ConsumerGroupDescribeRequest.self
+        case .shareGroupHeartbeat: ShareGroupHeartbeatRequest.self
+        case .shareGroupDescribe: ShareGroupDescribeRequest.self
         case .getTelemetrySubscriptions: GetTelemetrySubscriptionsRequest.self
         case .pushTelemetry: PushTelemetryRequest.self
         case .listConfigResources: ListConfigResourcesRequest.self
