@@ -235,3 +235,23 @@ extension RemoveRaftVoterRequest: GuardedRequest {
         return .granted
     }
 }
+
+extension DescribeShareGroupOffsetsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        return keep(\.groups, version) { gate.refusal(.describe, .group, $0.groupID) }
+    }
+}
+
+extension AlterShareGroupOffsetsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.read, .group, groupID) { return .refused(code) }
+        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.topicName) }
+    }
+}
+
+extension DeleteShareGroupOffsetsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        if let code = gate.refusal(.delete, .group, groupID) { return .refused(code) }
+        return keep(\.topics, version) { gate.refusal(.read, .topic, $0.topicName) }
+    }
+}

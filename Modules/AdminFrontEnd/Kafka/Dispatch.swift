@@ -54,6 +54,9 @@ extension BrokerShard {
         case .unregisterBroker: try pass(&reader, context, to: unregisterBroker)
         case .addRaftVoter: try pass(&reader, context, to: addRaftVoter)
         case .removeRaftVoter: try pass(&reader, context, to: removeRaftVoter)
+        case .describeShareGroupOffsets, .alterShareGroupOffsets, .deleteShareGroupOffsets, .shareFetch,
+            .shareAcknowledge:
+            throw DecodeError(.invalidValue(Int64(context.api.rawValue)), at: 0)
         case .produce, .fetch, .listOffsets, .metadata, .offsetCommit, .offsetFetch, .findCoordinator, .joinGroup,
             .heartbeat, .leaveGroup, .syncGroup, .saslHandshake, .saslAuthenticate, .apiVersions, .initProducerId,
             .addPartitionsToTxn, .addOffsetsToTxn, .endTxn, .offsetForLeaderEpoch, .txnOffsetCommit,

@@ -62,8 +62,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
     case describeTopicPartitions = 75
     case shareGroupHeartbeat = 76
     case shareGroupDescribe = 77
+    case shareFetch = 78
+    case shareAcknowledge = 79
     case addRaftVoter = 80
     case removeRaftVoter = 81
+    case describeShareGroupOffsets = 90
+    case alterShareGroupOffsets = 91
+    case deleteShareGroupOffsets = 92
 
     /// The protocol's own name, as in its documentation.
     public var name: String {
@@ -127,8 +132,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTopicPartitions: "DescribeTopicPartitions"
         case .shareGroupHeartbeat: "ShareGroupHeartbeat"
         case .shareGroupDescribe: "ShareGroupDescribe"
+        case .shareFetch: "ShareFetch"
+        case .shareAcknowledge: "ShareAcknowledge"
         case .addRaftVoter: "AddRaftVoter"
         case .removeRaftVoter: "RemoveRaftVoter"
+        case .describeShareGroupOffsets: "DescribeShareGroupOffsets"
+        case .alterShareGroupOffsets: "AlterShareGroupOffsets"
+        case .deleteShareGroupOffsets: "DeleteShareGroupOffsets"
         }
     }
 
@@ -194,8 +204,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTopicPartitions: 0...0
         case .shareGroupHeartbeat: 1...1
         case .shareGroupDescribe: 1...1
+        case .shareFetch: 1...2
+        case .shareAcknowledge: 1...2
         case .addRaftVoter: 0...1
         case .removeRaftVoter: 0...0
+        case .describeShareGroupOffsets: 0...1
+        case .alterShareGroupOffsets: 0...0
+        case .deleteShareGroupOffsets: 0...0
         }
     }
 
@@ -274,8 +289,13 @@ public enum APIKey: Int16, CaseIterable, Sendable {
         case .describeTopicPartitions: 0
         case .shareGroupHeartbeat: 1
         case .shareGroupDescribe: 1
+        case .shareFetch: 1
+        case .shareAcknowledge: 1
         case .addRaftVoter: 0
         case .removeRaftVoter: 0
+        case .describeShareGroupOffsets: 0
+        case .alterShareGroupOffsets: 0
+        case .deleteShareGroupOffsets: 0
         }
     }
 }

@@ -14,6 +14,12 @@ public enum Replicas {
         0x0204, "AppendDeadLetters")
     /// Sends a usage report to the leader of `__usage`.
     public static let appendUsage = UnaryMethod<AppendUsageRequest, AppendUsageResponse>(0x0205, "AppendUsage")
+    /// Opens or saves the state of a share partition at the coordinator of its group.
+    public static let keepShareState = UnaryMethod<KeepShareStateRequest, KeepShareStateResponse>(
+        0x0206, "KeepShareState")
+    /// Asks a leader for the high watermarks of its partitions.
+    public static let highWatermarks = UnaryMethod<HighWatermarksRequest, HighWatermarksResponse>(
+        0x0207, "HighWatermarks")
 
     /// The most batch bytes in one frame, unless the first batch alone is larger. It is small enough not to delay other
     /// partitions, and large enough to make header overhead negligible.
@@ -22,7 +28,7 @@ public enum Replicas {
     /// Every method above, ascending by id.
     public static let methods: [MethodDescriptor] = [
         push.descriptor, fetchLog.descriptor, keepAudit.descriptor, appendDeadLetters.descriptor,
-        appendUsage.descriptor,
+        appendUsage.descriptor, keepShareState.descriptor, highWatermarks.descriptor,
     ]
 }
 
@@ -35,6 +41,8 @@ extension Catalogue {
         catalogue.add(Replicas.keepAudit)
         catalogue.add(Replicas.appendDeadLetters)
         catalogue.add(Replicas.appendUsage)
+        catalogue.add(Replicas.keepShareState)
+        catalogue.add(Replicas.highWatermarks)
         return catalogue
     }
 }

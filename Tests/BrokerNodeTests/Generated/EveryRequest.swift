@@ -67,8 +67,13 @@ let everyRequest: [any SampleRequest.Type] = [
     DescribeTopicPartitionsRequest.self,
     ShareGroupHeartbeatRequest.self,
     ShareGroupDescribeRequest.self,
+    ShareFetchRequest.self,
+    ShareAcknowledgeRequest.self,
     AddRaftVoterRequest.self,
     RemoveRaftVoterRequest.self,
+    DescribeShareGroupOffsetsRequest.self,
+    AlterShareGroupOffsetsRequest.self,
+    DeleteShareGroupOffsetsRequest.self,
 ]
 
 extension ProduceRequest: SampleRequest {
@@ -890,6 +895,48 @@ extension ShareGroupDescribeRequest: SampleRequest {
     }
 }
 
+extension ShareFetchRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.read, .group, in: 1...2),
+        SampleNeed(.read, .topic, in: 1...2),
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupID = name
+        var topics = FetchTopic()
+        topics.topicID = topic
+        var topicsFetchPartition = FetchPartition()
+        topicsFetchPartition.acknowledgementBatches = [AcknowledgementBatch()]
+        topics.partitions = [topicsFetchPartition]
+        request.topics = [topics]
+        var forgottenTopicsData = ForgottenTopic()
+        forgottenTopicsData.topicID = topic
+        forgottenTopicsData.partitions = [0]
+        request.forgottenTopicsData = [forgottenTopicsData]
+        return request
+    }
+}
+
+extension ShareAcknowledgeRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.read, .group, in: 1...2),
+        SampleNeed(.read, .topic, in: 1...2),
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupID = name
+        var topics = AcknowledgeTopic()
+        topics.topicID = topic
+        var topicsAcknowledgePartition = AcknowledgePartition()
+        topicsAcknowledgePartition.acknowledgementBatches = [AcknowledgementBatch()]
+        topics.partitions = [topicsAcknowledgePartition]
+        request.topics = [topics]
+        return request
+    }
+}
+
 extension AddRaftVoterRequest: SampleRequest {
     static let needs: [SampleNeed] = [
         SampleNeed(.alter, .cluster, in: 0...1)
@@ -909,5 +956,56 @@ extension RemoveRaftVoterRequest: SampleRequest {
 
     static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
         Self()
+    }
+}
+
+extension DescribeShareGroupOffsetsRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.describe, .group, in: 0...1)
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        var groups = RequestGroup()
+        groups.groupID = name
+        var groupsRequestTopic = RequestTopic()
+        groupsRequestTopic.topicName = name
+        groupsRequestTopic.partitions = [0]
+        groups.topics = [groupsRequestTopic]
+        request.groups = [groups]
+        return request
+    }
+}
+
+extension AlterShareGroupOffsetsRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.read, .group, in: 0...0),
+        SampleNeed(.read, .topic, in: 0...0),
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupID = name
+        var topics = RequestTopic()
+        topics.topicName = name
+        topics.partitions = [RequestPartition()]
+        request.topics = [topics]
+        return request
+    }
+}
+
+extension DeleteShareGroupOffsetsRequest: SampleRequest {
+    static let needs: [SampleNeed] = [
+        SampleNeed(.delete, .group, in: 0...0),
+        SampleNeed(.read, .topic, in: 0...0),
+    ]
+
+    static func sample(_ name: String, _ topic: TopicID, version: Int16) -> Self {
+        var request = Self()
+        request.groupID = name
+        var topics = RequestTopic()
+        topics.topicName = name
+        request.topics = [topics]
+        return request
     }
 }

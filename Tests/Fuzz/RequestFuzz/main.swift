@@ -111,6 +111,11 @@ func check(_ api: APIKey, _ side: Side, _ reader: ByteReader, _ version: Int16, 
         case .shareGroupDescribe: ShareGroupDescribeRequest.self
         case .getTelemetrySubscriptions: GetTelemetrySubscriptionsRequest.self
         case .pushTelemetry: PushTelemetryRequest.self
+        case .shareFetch: ShareFetchRequest.self
+        case .shareAcknowledge: ShareAcknowledgeRequest.self
+        case .describeShareGroupOffsets: DescribeShareGroupOffsetsRequest.self
+        case .alterShareGroupOffsets: AlterShareGroupOffsetsRequest.self
+        case .deleteShareGroupOffsets: DeleteShareGroupOffsetsRequest.self
         case .listConfigResources: ListConfigResourcesRequest.self
         case .describeClientQuotas: DescribeClientQuotasRequest.self
         case .alterClientQuotas: AlterClientQuotasRequest.self
