@@ -1,6 +1,6 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run cluster test unit check check-sanitizers torture oracles bench docs package clean help
+.PHONY: run demo cluster test unit check check-sanitizers torture oracles patterns bench docs package clean help
 .DEFAULT_GOAL := help
 
 help: ## What can be made
@@ -9,6 +9,11 @@ help: ## What can be made
 run: ## Build and start one node, filled with this machine's own package data (ARGS="…" passes flags on)
 	@infra/ci/install-dependencies build
 	@infra/local/run $(ARGS)
+
+demo: ## Build and start one node with a made-up retailer whose teams write and read (ARGS="…" passes flags on)
+	@infra/ci/install-dependencies check
+	@infra/local/build myelin-standalone
+	@.build/python/bin/python Demo/run $(ARGS)
 
 cluster: ## Build and start three brokers, three controllers and a portal in ./.cluster (ARGS="…" passes flags on)
 	@infra/ci/install-dependencies build

@@ -1,0 +1,126 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Founds the company of retailer.yaml in an empty portal. Each step is a call of the API by the person whose job it is."""
+
+import time
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+import requests
+import yaml
+
+FOLDER = Path(__file__).resolve().parent
+RETAILER = yaml.safe_load((FOLDER / "retailer.yaml").read_text())
+CALL_SECONDS_MAX = 60
+
+
+def email(name: str) -> str:
+    return f"{name.split()[0].lower()}@fernhill.example"
+
+
+def day(days_from_now: int) -> str:
+    return (datetime.now(UTC) + timedelta(days=days_from_now)).date().isoformat()
+
+
+class Person:
+    def __init__(self, portal: str, name: str, password: str) -> None:
+        self.api, self.session = f"{portal}/api/v1", requests.Session()
+        self.session.trust_env = False
+        login = {"email": email(name), "password": password}
+        self.call("POST", "accounts", login | {"name": name})
+        self.session.headers["authorization"] = f"Bearer {self.call('POST', 'tokens', login)['token']}"
+
+    def call(self, method: str, path: str, body: Any = None) -> Any:
+        answer = self.session.request(method, f"{self.api}/{path}", json=body, timeout=CALL_SECONDS_MAX)
+        if not answer.ok:
+            raise RuntimeError(f"the portal refused {method} {path}: {answer.text}")
+        return answer.json() if answer.content else None
+
+
+class Company:
+    def __init__(self, portal: str, password: str) -> None:
+        # The first account is the platform's administrator.
+        names = [RETAILER["administrator"], *(name for team in RETAILER["teams"].values() for name in team["people"])]
+        self.people = {name: Person(portal, name, password) for name in names}
+        self.administrator = self.people[names[0]]
+        # By application.
+        self.keys: dict[str, Any] = {}
+        self.set_up_platform()
+        for name, team in RETAILER["teams"].items():
+            self.found_team(name, team)
+        self.describe_topics()
+        self.offer_products()
+        for name, use_case in RETAILER["useCases"].items():
+            self.create("use-cases", name, use_case)
+        for post in RETAILER["posts"]:
+            self.write(post)
+
+    def lead(self, name: str) -> Person:
+        """The first person of the team that `name`, such as `tills.sales`, belongs to."""
+        return self.people[RETAILER["teams"][name.partition(".")[0]]["people"][0]]
+
+    def create(self, kind: str, name: str, body: dict[str, Any]) -> Any:
+        team, _, short = name.partition(".")
+        return self.lead(name).call("POST", f"tenants/{team}/{kind}", body | {"name": short})
+
+    def set_up_platform(self) -> None:
+        call = self.administrator.call
+        plans = call("GET", "prices")["versions"][-1]["plans"]
+        for tier in (tier for plan in plans for rate in plan["rates"] for tier in rate["tiers"]):
+            tier["price"] = str(Decimal(tier["price"]) * RETAILER["priceFactor"])
+        call("PUT", f"prices/{time.strftime('%Y-%m', time.gmtime())}", {"plans": plans})
+        call("PUT", "default-quota", RETAILER["quota"])
+        for code, name in RETAILER["costCentres"].items():
+            call("PUT", f"cost-centres/{code}", {"name": name})
+        for name, policy in RETAILER["policies"].items():
+            call("PUT", f"policies/{name}", policy)
+
+    def found_team(self, name: str, team: dict[str, Any]) -> None:
+        call = self.lead(name).call
+        call("POST", "tenants", {"name": name, "contact": f"#{name}", "costCentre": team["costCentre"]})
+        for person in team["people"][1:]:
+            call("PUT", f"tenants/{name}/members/{email(person)}", {"role": "developer"})
+        if "budget" in team:
+            call("PUT", f"tenants/{name}/budget", {"amount": team["budget"]})
+        for topic, body in team.get("topics", {}).items():
+            self.create("topics", f"{name}.{topic}", body)
+        for application in team["applications"]:
+            self.keys[f"{name}.{application}"] = self.create("applications", f"{name}.{application}", {})
+
+    def describe_topics(self) -> None:
+        for file in sorted((FOLDER / "schemas").glob("*.avsc")):
+            schema = {"format": "AVRO", "schema": file.read_text()}
+            self.lead(file.stem).call("POST", f"topics/{file.stem}/schemas/value/versions", schema)
+        for topic, rules in RETAILER["validation"].items():
+            self.lead(topic).call("PATCH", f"topics/{topic}/schemas/value", rules)
+        for topic, objectives in RETAILER["objectives"].items():
+            self.lead(topic).call("PUT", f"topics/{topic}/objectives", objectives)
+
+    def offer_products(self) -> None:
+        for name, product in RETAILER["products"].items():
+            self.create("products", name, without(product, "isDraft", "successor"))
+            if not product.get("isDraft"):
+                self.lead(name).call("POST", f"products/{name}/publish")
+        for wish in RETAILER["access"]:
+            path = f"products/{wish['product']}/access"
+            request = self.lead(wish["application"]).call("POST", path, without(wish, "product", "isOpen"))["request"]
+            if not wish.get("isOpen"):
+                self.lead(wish["product"]).call("POST", f"requests/{request}/approve")
+        for name, product in RETAILER["products"].items():
+            if "successor" in product:
+                self.lead(name).call("POST", f"products/{name}/deprecate", {"until": day(90), "successor": product["successor"]})
+
+    def write(self, post: dict[str, Any]) -> None:
+        author, body = self.people[post["by"]], without(post, "by", "replies")
+        if "about" in post:
+            body["about"] = {"kind": "product", "name": post["about"]}
+        path = f"posts/{author.call('POST', 'posts', body)['id']}"
+        for reply in post.get("replies", []):
+            written = self.people[reply["by"]].call("POST", f"{path}/replies", {"body": reply["body"]})
+            if reply.get("isAccepted"):
+                author.call("POST", f"{path}/accept", {"reply": written["id"]})
+
+
+def without(body: dict[str, Any], *names: str) -> dict[str, Any]:
+    return {name: value for name, value in body.items() if name not in names}

@@ -1,0 +1,150 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The applications of the made-up retailer. Each runs with its own key, as a real one would."""
+
+import itertools
+import random
+import time
+from collections.abc import Callable, Iterator
+from threading import Event
+from typing import Any
+
+from confluent_kafka import Consumer, KafkaException, Message, Producer
+from confluent_kafka.schema_registry import SchemaRegistryClient
+from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+from confluent_kafka.serialization import MessageField, SerializationContext
+
+STORES = ["Ashford", "Bexley", "Carlow", "Dunmore", "Elgin", "Frome"]
+CENTS = {"bread": 240, "milk": 119, "coffee": 689, "apples": 299, "cheese": 450, "kettle": 2999, "umbrella": 1250}
+FULL_SHELF = 400
+DOUBTFUL_REFUND_CENTS = 2500
+
+Value = dict[str, Any]
+
+
+class Client:
+    """Writes and reads Avro records with one application's key, until `stopping` is set."""
+
+    def __init__(self, key: dict[str, Any], stopping: Event) -> None:
+        self.name, self.stopping = key["name"], stopping
+        self.config = key["clientConfig"] | {"log_level": 3}
+        registry = SchemaRegistryClient(key["registryConfig"])
+        self.serialize = AvroSerializer(registry, conf={"auto.register.schemas": False, "use.latest.version": True})
+        self.deserialize = AvroDeserializer(registry)
+
+    def producer(self, is_transactional: bool = False) -> Producer:
+        return Producer(self.config | {"linger.ms": 100} | ({"transactional.id": self.name} if is_transactional else {}))
+
+    def consumer(self, *topics: str, commits: bool = True) -> Consumer:
+        consumer = Consumer(self.config | {
+            "group.id": self.name, "group.protocol": "consumer", "auto.offset.reset": "earliest",
+            "enable.auto.commit": commits})
+        consumer.subscribe(list(topics))
+        return consumer
+
+    def send(self, producer: Producer, topic: str, key: str, value: Value) -> None:
+        producer.produce(topic, self.serialize(value, SerializationContext(topic, MessageField.VALUE)), key)
+        producer.poll(0)
+
+    def batches(self, consumer: Consumer) -> Iterator[list[tuple[str, Value]]]:
+        """The topic and value of each record, up to half a second's worth at a time."""
+        while not self.stopping.is_set():
+            if messages := consumer.consume(1_000, 0.5):
+                yield [self.decoded(message) for message in messages]
+        consumer.close()
+
+    def records(self, *topics: str) -> Iterator[Value]:
+        for batch in self.batches(self.consumer(*topics)):
+            yield from (value for _, value in batch)
+
+    def decoded(self, message: Message) -> tuple[str, Value]:
+        if message.error():
+            raise KafkaException(message.error())
+        topic = str(message.topic())
+        return topic, self.deserialize(message.value(), SerializationContext(topic, MessageField.VALUE))
+
+    def ticks(self, per_second: float) -> Iterator[int]:
+        for number in itertools.count(1):
+            if self.stopping.wait(random.expovariate(per_second)):
+                return
+            yield number
+
+
+def now() -> int:
+    return round(time.time() * 1_000)
+
+
+def checkout(client: Client) -> None:
+    """The tills. One of them has old software, which now and then sends text; the broker sets that aside."""
+    producer = client.producer()
+    for number in client.ticks(15):
+        receipt: Value = {"receipt": f"R-{number:06}", "store": random.choice(STORES), "cents": 0}
+        card = random.choice([None, f"card-{random.randrange(10_000):04}"])
+        sign = -1 if random.random() < 0.04 else 1
+        for article in random.sample(list(CENTS), random.randint(1, 4)):
+            quantity = sign * random.randint(1, 3)
+            line = {"article": article, "quantity": quantity, "cents": quantity * CENTS[article]}
+            client.send(producer, "tills.sales", receipt["store"], receipt | line | {"loyaltyCard": card, "soldAt": now()})
+            receipt["cents"] += line["cents"]
+        client.send(producer, "tills.receipts", receipt["store"], receipt)
+        if number % 500 == 50:
+            producer.produce("tills.sales", f"{receipt['receipt']};Frome;milk;1", "Frome")
+
+
+def counter(client: Client) -> None:
+    """Counts the stock down with each sale. A delivery fills an empty shelf."""
+    producer, stock = client.producer(), dict.fromkeys(itertools.product(STORES, CENTS), FULL_SHELF)
+    for sale in client.records("tills.sales"):
+        store, article = shelf = sale["store"], sale["article"]
+        stock[shelf] = (stock[shelf] - sale["quantity"]) % FULL_SHELF
+        count = {"store": store, "article": article, "onHand": stock[shelf], "countedAt": now()}
+        client.send(producer, "inventory.stock", f"{store}/{article}", count)
+
+
+def webshop(client: Client) -> None:
+    producer = client.producer()
+    for number in client.ticks(5):
+        order = {"store": random.choice(STORES), "article": random.choice(list(CENTS)), "quantity": random.randint(1, 20)}
+        client.send(producer, "fulfilment.orders", f"O-{number:06}", order | {"order": f"O-{number:06}"})
+
+
+def picker(client: Client) -> None:
+    """Joins the stream of orders with the table of stock. The picks and the orders' offsets are one transaction."""
+    producer = client.producer(is_transactional=True)
+    producer.init_transactions()
+    consumer = client.consumer("fulfilment.orders", "inventory.stock", commits=False)
+    stock: dict[tuple[str, str], int] = {}
+    for batch in client.batches(consumer):
+        producer.begin_transaction()
+        for topic, value in batch:
+            shelf = value["store"], value["article"]
+            if topic == "inventory.stock":
+                stock[shelf] = value["onHand"]
+            else:
+                place = value["store"] if stock.get(shelf, 0) >= value["quantity"] else "warehouse"
+                client.send(producer, "fulfilment.picks", value["order"], value | {"pickFrom": place})
+        producer.send_offsets_to_transaction(consumer.position(consumer.assignment()), consumer.consumer_group_metadata())
+        producer.commit_transaction()
+
+
+def detector(client: Client) -> None:
+    producer = client.producer()
+    for sale in client.records("tills.sales"):
+        if sale["cents"] < -DOUBTFUL_REFUND_CENTS and sale["loyaltyCard"] is None:
+            client.send(producer, "fraud.alerts", sale["receipt"], sale)
+
+
+def reviewer(client: Client) -> None:
+    """Takes ten seconds for an alert."""
+    for _ in client.records("fraud.alerts"):
+        client.stopping.wait(10)
+
+
+def offers(client: Client) -> None:
+    """Still reads the receipts, although their product is deprecated."""
+    for _ in client.records("tills.receipts", "inventory.stock"):
+        pass
+
+
+PROGRAMS: dict[str, Callable[[Client], None]] = {
+    "tills.checkout": checkout, "inventory.counter": counter, "fulfilment.webshop": webshop, "fulfilment.picker": picker,
+    "fraud.detector": detector, "fraud.reviewer": reviewer, "marketing.offers": offers}

@@ -1,0 +1,169 @@
+# Fernhill Stores. The company, its people, its amounts and its records are made up.
+# A topic's schema is schemas/TOPIC.avsc. What each application does is in programs.py.
+
+administrator: Priya Nair
+# The default prices times this, so that the traffic of a few minutes costs more than a cent.
+priceFactor: 1000
+costCentres: {"100": Stores, "200": Supply chain, "300": Finance, "400": Marketing}
+policies:
+  partitions: {topics: "*", rules: {partitions: 1..12}}
+quota: {producedBytesPerSecond: 1048576, consumedBytesPerSecond: 4194304, partitions: 50}
+
+teams:
+  tills:
+    people: [Ann Lee, Tom Berg]
+    costCentre: "100"
+    budget: 500000
+    applications: [checkout]
+    topics:
+      sales:
+        description: Each line of each receipt, as the till scans it
+        classification: personal
+        maskedFields: [loyaltyCard]
+        partitions: 6
+      sales-rejected: {description: What tills with old software sent in place of a sale, partitions: 1}
+      receipts: {description: The sum of each receipt, partitions: 1}
+  inventory:
+    people: [Omar Haddad, Lena Fischer]
+    costCentre: "200"
+    budget: 500000
+    applications: [counter]
+    topics:
+      stock:
+        description: The latest count of each article in each store
+        partitions: 3
+        settings: {cleanup.policy: compact}
+  fulfilment:
+    people: [Mei Tanaka]
+    costCentre: "200"
+    applications: [webshop, picker]
+    topics:
+      orders: {description: Orders from the web shop for collection in a store, partitions: 3}
+      picks: {description: Each order with the place that has its article, partitions: 3}
+  fraud:
+    people: [Diego Ruiz]
+    costCentre: "300"
+    applications: [detector, reviewer]
+    topics:
+      alerts: {description: Large refunds without a loyalty card, classification: confidential, partitions: 1}
+  marketing:
+    people: [Sara Okafor]
+    costCentre: "400"
+    applications: [offers]
+
+validation:
+  tills.sales: {validation: payload, deadLetterTopic: tills.sales-rejected}
+  inventory.stock: {validation: payload}
+  fulfilment.picks: {validation: payload}
+
+objectives:
+  tills.sales: {completeness: {percent: "99.99"}, freshness: {percent: "99", lagMinutes: 5, silenceMinutes: 10}}
+  inventory.stock: {freshness: {percent: "99", silenceMinutes: 10}}
+
+products:
+  tills.sales:
+    description: Every sale and refund of every store, a second after the till has scanned it.
+    domain: Stores
+    tags: [sales, refunds, real-time]
+    topics: [tills.sales]
+  tills.receipts:
+    description: The sum of each receipt, without its articles.
+    domain: Stores
+    tags: [sales]
+    topics: [tills.receipts]
+    successor: tills.sales
+  inventory.stock-levels:
+    description: What each store has of each article, kept up to date from its sales.
+    domain: Supply chain
+    tags: [stock, real-time]
+    topics: [inventory.stock]
+  fulfilment.click-and-collect:
+    description: Web orders, and the store or warehouse that serves each.
+    domain: Supply chain
+    tags: [orders]
+    topics: [fulfilment.orders, fulfilment.picks]
+  fraud.alerts:
+    description: Refunds that look wrong.
+    domain: Finance
+    topics: [fraud.alerts]
+    isDraft: true
+
+access:
+  - {application: inventory.counter, product: tills.sales, purpose: Count the stock down as it is sold}
+  - {application: fraud.detector, product: tills.sales, purpose: Find refunds that look wrong}
+  - {application: fulfilment.picker, product: inventory.stock-levels, purpose: Choose a store that has the article}
+  - {application: marketing.offers, product: inventory.stock-levels, purpose: Advertise only what is on the shelf}
+  - {application: marketing.offers, product: tills.receipts, purpose: See what an offer brings}
+  - {application: marketing.offers, product: tills.sales, purpose: Move away from the receipts, isOpen: true}
+
+useCases:
+  tills.takings:
+    description: Store managers see the day's takings as they come in.
+    stage: critical
+    value: {kind: save, amountPerYear: 12000000}
+    applications: [tills.checkout]
+  inventory.full-shelves:
+    description: Order an article again before its shelf is empty.
+    stage: production
+    value: {kind: make, amountPerYear: 90000000}
+    applications: [inventory.counter]
+  fulfilment.collect-in-an-hour:
+    description: Customers collect a web order within the hour, from a store that has it.
+    stage: production
+    value: {kind: make, amountPerYear: 150000000}
+    applications: [fulfilment.webshop, fulfilment.picker]
+  fraud.refund-watch:
+    description: Somebody looks at a doubtful refund on the same day.
+    stage: pilot
+    value: {kind: protect, amountPerYear: 40000000}
+    applications: [fraud.detector, fraud.reviewer]
+  marketing.offer-at-the-till:
+    description: Print an offer that fits the basket on the receipt.
+    stage: idea
+    value: {kind: make, amountPerYear: 60000000}
+    applications: []
+  inventory.less-waste:
+    description: Lower the price of fresh food that will not sell by its date.
+    stage: idea
+    value: {kind: save, amountPerYear: 35000000}
+    applications: []
+
+posts:
+  - by: Priya Nair
+    kind: announcement
+    title: Welcome to Fernhill Stores, a made-up retailer
+    body: |
+      The company, its people and its amounts are made up, and the prices are a thousand times the usual ones.
+      The traffic is real: five teams write and read while you look, and every figure comes from what the broker counts.
+
+      Start with the [products](/products), then see [how far the company has come](/adoption).
+  - by: Diego Ruiz
+    kind: question
+    about: tills.sales
+    title: How do I tell a refund from a sale?
+    body: I see lines with negative `cents`. Are these refunds, or corrections by the cashier?
+    replies:
+      - by: Ann Lee
+        isAccepted: true
+        body: Refunds. They have a negative `quantity`, too. A line that the cashier cancels never leaves the till.
+  - by: Mei Tanaka
+    kind: story
+    about: inventory.stock-levels
+    title: From a nightly file to collection within the hour
+    body: |
+      We used to promise collection for the next day, because the stock came as a file at night.
+
+      Now the picker keeps `inventory.stock` as a table and joins each order with it. It writes the pick and commits
+      the order's offset in **one transaction**, so a restart picks nothing twice.
+  - by: Omar Haddad
+    kind: practice
+    title: Key a table by what it counts
+    body: |
+      1. Make the key the thing that is counted: for us, `store/article`.
+      2. Set `cleanup.policy=compact`, so that a new reader gets the latest counts without the history.
+      3. Send the whole count, never the difference.
+  - by: Sara Okafor
+    kind: question
+    about: tills.receipts
+    title: Does the successor still have the sum of a receipt?
+    body: We only need the sums. Do we have to add up the lines of `tills.sales` ourselves?
