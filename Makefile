@@ -43,7 +43,8 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@infra/ci/install-dependencies test
 	@swift build -q -c release
 	@Tests/Torture/run $(ARGS)
-	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 .build/python/bin/python -m pytest -q Tests/EndToEnd/test_metering.py
+	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
+		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py
 
 oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")
 	@infra/ci/install-dependencies test

@@ -12,7 +12,8 @@ from confluent_kafka import Producer
 from kafka import KafkaConsumer, TopicPartition
 from test_clients import create
 
-KILLS = int(os.environ.get("MYELIN_KILLS", "50"))
+# `make torture` asks for more.
+KILLS = int(os.environ.get("MYELIN_KILLS", "15"))
 
 
 def read_all(node, topic, partition=0):

@@ -75,7 +75,8 @@ def everything(bootstrap: str) -> list[object]:
     for isolation in ("read_uncommitted", "read_committed"):
         consumer = Consumer({
             "bootstrap.servers": bootstrap, "group.id": "dump", "enable.auto.commit": False,
-            "isolation.level": isolation, "enable.partition.eof": True, "auto.offset.reset": "earliest"})
+            "isolation.level": isolation, "enable.partition.eof": True, "auto.offset.reset": "earliest",
+            "fetch.wait.max.ms": 10})
         for topic, metadata in sorted(consumer.list_topics(timeout=20).topics.items()):
             for partition in sorted(metadata.partitions) if not topic.startswith("__") else []:
                 messages = read(consumer, topic, partition)
