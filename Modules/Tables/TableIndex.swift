@@ -55,19 +55,26 @@ package final class TableIndex: Sendable {
     }
 
     private static func clear(_ database: Database, _ settings: TableSettings) throws {
+        for table in try String.fetchAll(database, sql: "SELECT name FROM sqlite_master WHERE sql LIKE '% fts5 %'") {
+            try database.drop(table: table)
+        }
         try database.execute(
             sql: """
-                DROP TABLE IF EXISTS rows; DROP TABLE IF EXISTS words; DROP TABLE IF EXISTS changes;
-                DROP TABLE IF EXISTS state;
+                DROP TABLE IF EXISTS rows; DROP TABLE IF EXISTS changes; DROP TABLE IF EXISTS state;
                 CREATE TABLE rows (
                     number INTEGER PRIMARY KEY, kind TEXT NOT NULL, id TEXT NOT NULL, document TEXT NOT NULL,
                     UNIQUE (kind, id));
-                CREATE VIRTUAL TABLE words USING fts5 (
-                    title, text, tokenize = 'unicode61 remove_diacritics 2', prefix = '1 2 3');
                 CREATE TABLE changes (id TEXT PRIMARY KEY, position INTEGER NOT NULL) WITHOUT ROWID;
                 CREATE INDEX changes_position ON changes (position);
                 CREATE TABLE state (name TEXT PRIMARY KEY, value) WITHOUT ROWID;
                 """)
+        for kind in settings.searchedMembers.keys.sorted() {
+            try database.execute(
+                sql: """
+                    CREATE VIRTUAL TABLE \(TableRows.words(of: kind)) USING fts5 (
+                        id UNINDEXED, title, text, tokenize = 'unicode61 remove_diacritics 2', prefix = '1 2 3')
+                    """)
+        }
         for index in settings.indexedMembers {
             let members = index.split(separator: ",").map(String.init)
             let columns = members.map(TableRows.expression).joined(separator: ", ")
@@ -225,8 +232,9 @@ package final class TableIndex: Sendable {
         let number = try Int64.fetchOne(
             database.cachedStatement(sql: "SELECT number FROM rows WHERE kind = ? AND id = ?"),
             arguments: [row.kind, row.id])
-        if let number {
-            try database.cachedStatement(sql: "DELETE FROM words WHERE rowid = ?").execute(arguments: [number])
+        if let number, settings.searchedMembers[row.kind] != nil {
+            try database.cachedStatement(sql: "DELETE FROM \(TableRows.words(of: row.kind)) WHERE rowid = ?")
+                .execute(arguments: [number])
         }
         guard let document = row.document else {
             return try database.cachedStatement(sql: "DELETE FROM rows WHERE number = ?").execute(arguments: [number])
@@ -242,8 +250,9 @@ package final class TableIndex: Sendable {
         let rest = texts.dropFirst().joined(separator: " || ' ' || ")
         try database.cachedStatement(
             sql: """
-                INSERT INTO words (rowid, title, text)
-                SELECT number, \(texts.first ?? "''"), \(rest.isEmpty ? "''" : rest) FROM rows WHERE kind = ? AND id = ?
+                INSERT INTO \(TableRows.words(of: row.kind)) (rowid, id, title, text)
+                SELECT number, id, \(texts.first ?? "''"), \(rest.isEmpty ? "''" : rest)
+                FROM rows WHERE kind = ? AND id = ?
                 """
         ).execute(arguments: [row.kind, row.id])
     }

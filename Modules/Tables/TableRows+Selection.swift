@@ -2,6 +2,15 @@
 
 internal import GRDB
 
+/// The order of a list of rows.
+public enum RowOrder: Sendable {
+    case byID
+    /// By an indexed member, the greatest first.
+    case descending(String)
+    /// The rows that meet the condition and then the others, each by id.
+    case first(RowCondition)
+}
+
 // For lists that a caller filters or sorts by more than one index can tell. They choose rows without reading documents.
 extension TableRows {
     /// Ids of the rows of a kind whose indexed field `member` equals `value`, ascending.
@@ -10,17 +19,28 @@ extension TableRows {
         return try String.fetchAll(database.cachedStatement(sql: sql), arguments: [kind, value])
     }
 
-    /// Ids of the rows of a kind in which every word of `text` is a prefix of some word, ascending.
-    ///
-    /// - Parameter inTitle: Whether only the first searched field counts.
-    public func ids(_ kind: String, containing text: String, inTitle: Bool = false) throws -> [String] {
-        guard let words = Self.query(text) else { return [] }
-        let sql = """
-            SELECT id FROM words CROSS JOIN rows ON number = words.rowid WHERE words MATCH ? AND kind = ? ORDER BY id
-            """
-        return try String.fetchAll(
-            database.cachedStatement(sql: sql), arguments: [inTitle ? "title : (\(words))" : words, kind])
+    /// Ids of the rows of a kind that meet a condition.
+    public func ids(
+        _ kind: String, where condition: RowCondition, in order: RowOrder = .byID, from start: Int = 0,
+        atMost count: Int = .max
+    ) throws -> [String] {
+        let terms: SQL =
+            switch order {
+            case .byID: "id"
+            case .descending(let member): "\(sql: Self.expression(of: member)) DESC, id DESC"
+            case .first(let preferred): "(\(literal: preferred.sql(for: kind))) IS NOT 1, id"
+            }
+        return try texts(
+            "\(literal: condition.ids(of: kind)) ORDER BY \(literal: terms) LIMIT \(count) OFFSET \(start)")
     }
+
+    public func count(_ kind: String, where condition: RowCondition) throws -> Int {
+        try SQLRequest<Int>(literal: "SELECT count(*) FROM (\(literal: condition.ids(of: kind)))").fetchOne(database)
+            ?? 0
+    }
+
+    /// The statement is not cached, because its text varies with the condition.
+    func texts(_ query: SQL) throws -> [String] { try SQLRequest<String>(literal: query).fetchAll(database) }
 
     /// Ids of the rows of a kind whose field `member` equals `value`, descending by the field `order` and then by id.
     ///

@@ -57,12 +57,6 @@ public struct TableRows {
             arguments: [kind, limit, count])
     }
 
-    /// Builds a prefix query for the words of `text`. Each is quoted, so that none is read as a query operator.
-    static func query(_ text: String) -> String? {
-        let words = text.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }
-        return words.isEmpty ? nil : words.joined(separator: " ")
-    }
-
     /// Ids of all rows of a kind, ascending.
     public func ids(_ kind: String) throws -> [String] {
         try String.fetchAll(

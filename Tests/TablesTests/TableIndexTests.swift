@@ -54,6 +54,51 @@ struct TableIndexTests {
         }
     }
 
+    @Test("conditions select, count and order rows")
+    func conditions() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let owners = ["ann", "a"].map {
+                FollowedRow(kind: "owner", id: $0, document: "{}", change: nil, offset: Offset(3))
+            }
+            try await index.apply(owners, upTo: Offset(4), isComplete: true, at: Timestamp(Self.hour))
+            let anns = RowCondition.member("owner", is: "ann")
+            let conditions: [RowCondition] = [
+                .always, .never, anns, .not(anns), .all([anns, .number("size", from: 2)]), .member("owner", among: []),
+                .any([.words("birn"), .id(among: ["c"])]), .reference("owner", to: "owner", .idBegins(with: "an")),
+                .namesake("owner", .always), .words("!"),
+            ]
+            let found = try await index.read { rows in
+                try conditions.map { try rows.ids("thing", where: $0).joined() } + [
+                    try rows.ids("thing", where: .always, in: .descending("size"), from: 1).joined(),
+                    try rows.ids("thing", where: .always, in: .first(.words("kirsch")), atMost: 2).joined(),
+                    try rows.ids("thing", where: .always, in: .first(.words("!"))).joined(),
+                    "\(try rows.count("thing", where: anns))",
+                ]
+            }
+            #expect(found == ["abc", "", "ac", "b", "a", "", "bc", "ac", "a", "", "ac", "ca", "abc", "2"])
+            try index.close()
+        }
+    }
+
+    @Test("a search ranks the shortest title first, and hits that it may not show take no place")
+    func ranking() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let rows = (0..<400).map { Self.row("x\($0)", #"{"name":"Birnen im Glas","owner":"eve"}"#, at: 3) }
+            let last = Self.row("y", #"{"name":"Birnen, rot","owner":"bob"}"#, at: 3)
+            try await index.apply(rows + [last], upTo: Offset(4), isComplete: true, at: Timestamp(Self.hour))
+            let found = try await index.read { rows in
+                try [true, false].map {
+                    try rows.bestIDs(
+                        "thing", containing: "birn", inTitle: $0, where: .not(.member("owner", is: "eve")), atMost: 5)
+                }
+            }
+            #expect(found == [["b", "y"], ["b", "y"]])
+            try index.close()
+        }
+    }
+
     @Test("rows are found by members, by numbers up to a limit, and by the beginnings of words")
     func finding() async throws {
         try await inFolder { settings in
@@ -62,9 +107,9 @@ struct TableIndexTests {
                 [
                     try rows.documents("thing", where: "owner", is: "ann").count,
                     try rows.documents("thing", where: "size", upTo: 3).count,
-                    try rows.ids("thing", containing: "apf gru").count,
-                    try rows.ids("thing", containing: "kir apf").count,
-                    try rows.ids("thing", containing: #"" OR * NEAR("#).count,
+                    try rows.ids("thing", where: .words("apf gru")).count,
+                    try rows.ids("thing", where: .words("kir apf")).count,
+                    try rows.ids("thing", where: .words(#"" OR * NEAR("#)).count,
                     try rows.documents("thing", where: "owner", is: "ann' OR ''='").count,
                     try rows.documents("thing", atMost: 2, from: 2).count,
                 ]
@@ -84,7 +129,7 @@ struct TableIndexTests {
             ]
             try await index.apply(rows, upTo: Offset(8), isComplete: true, at: Timestamp(Self.hour))
             let found = try await index.read { rows in
-                try ["apfel", "birnen", "kirschen", "pflaumen"].map { try rows.ids("thing", containing: $0).count }
+                try ["apfel", "birnen", "kirschen", "pflaumen"].map { try rows.ids("thing", where: .words($0)).count }
             }
             #expect(found == [0, 0, 1, 1])
             #expect(try await ids(index) == ["a", "c"])

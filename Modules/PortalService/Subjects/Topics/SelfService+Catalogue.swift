@@ -38,7 +38,7 @@ package struct CatalogueEntry: Sendable {
 extension SelfService {
     /// A page of the catalogue, and the count of topics on all pages.
     ///
-    /// - Complexity: Reads the ids of all topics that match, and the rows of the page alone.
+    /// - Complexity: Reads the rows of the page alone. Any order but the default reads the ids of all that match.
     package func catalogue(
         _ query: TopicQuery, from start: Int = 0, atMost count: Int = 50, for account: Account
     ) async throws -> (page: Page<CatalogueEntry>, total: Int) {
@@ -50,26 +50,37 @@ extension SelfService {
         }
         return try await store.read { rows in
             let search = TopicSearch(query.search)
-            let hidden = search.words.isEmpty ? [] : try rows.topicsWithHiddenSchemas(for: account)
-            var ids = try rows.topicIDs(query, search, hidingFieldsOf: hidden, for: account)
-            if let order = query.order, order != .name {
-                let figures = ids.map { measurement($0)?.activity.figure(order) ?? -1 }
-                let sign: Int64 = query.isDescending ? -1 : 1
-                ids = ids.indices.sorted { sign * figures[$0] < sign * figures[$1] }.map { ids[$0] }
-            } else if query.isDescending {
-                ids.reverse()
+            let hidden = search.words.isEmpty ? .never : try rows.hidesSchemas(from: account)
+            let wanted = try rows.condition(query, search, hidingFieldsOf: hidden, for: account)
+            let isRanked = query.order == nil && !search.words.isEmpty
+            let order: RowOrder = isRanked ? .first(.words(query.search, inTitle: true)) : .byID
+            var ids: [String]
+            if query.order ?? .name == .name, !query.isDescending {
+                ids = try rows.rows.ids(OwnedTopic.kind, where: wanted, in: order, from: start, atMost: count)
+            } else {
+                ids = try rows.rows.ids(OwnedTopic.kind, where: wanted, in: order)
+                if let order = query.order, order != .name {
+                    let figures = ids.map { measurement($0)?.activity.figure(order) ?? -1 }
+                    let sign: Int64 = query.isDescending ? -1 : 1
+                    ids = ids.indices.sorted { sign * figures[$0] < sign * figures[$1] }.map { ids[$0] }
+                } else {
+                    ids.reverse()
+                }
+                ids = Array(ids.dropFirst(start).prefix(count))
             }
-            let entries = try ids.dropFirst(start).prefix(count).compactMap { id -> CatalogueEntry? in
+            let total = start == 0 && ids.count < count ? ids.count : try rows.rows.count(OwnedTopic.kind, where: wanted)
+            let withoutFields = try rows.rows.ids(OwnedTopic.kind, where: .all([hidden, .id(among: ids)]))
+            let entries = try ids.compactMap { id -> CatalogueEntry? in
                 guard let topic = try rows.find(OwnedTopic.self, id) else { return nil }
                 var entry = CatalogueEntry(
                     topic: topic, activity: measurement(id).flatMap { $0.id == topic.topicID ? $0.activity : nil },
                     isRetiring: try rows.isRetiring(topic))
-                if !search.words.isEmpty, !hidden.contains(id) {
+                if !search.words.isEmpty, !withoutFields.contains(id) {
                     entry.matchedFields = try rows.find(TopicFields.self, id)?.names(matching: search.words) ?? []
                 }
                 return entry
             }
-            return (Page(items: entries, next: ids.count - start > count ? start + count : nil), ids.count)
+            return (Page(items: entries, next: total - start > count ? start + count : nil), total)
         }
     }
 
@@ -107,62 +118,44 @@ extension TopicActivity {
 }
 
 extension StoredRows {
-    /// Ascending, unless the search decides the order.
-    fileprivate func topicIDs(
-        _ query: TopicQuery, _ search: TopicSearch, hidingFieldsOf hidden: Set<String>, for account: Account
-    ) throws -> [String] {
-        // Each is ascending. SQLite sorts thousands of ids much faster than this unoptimized module.
-        var conditions: [[String]] = []
-        if let tenant = query.tenant { conditions.append(try topicIDs(where: "tenant", is: tenant)) }
-        if let wanted = query.classification { conditions.append(try topicIDs(classified: wanted)) }
-        if query.isMine { conditions.append(try topicIDs(ofTenants: tenantNames(of: account)).sorted()) }
-        var hasFieldHits = false
+    fileprivate func condition(
+        _ query: TopicQuery, _ search: TopicSearch, hidingFieldsOf hidden: RowCondition, for account: Account
+    ) throws -> RowCondition {
+        var conditions: [RowCondition] = []
+        if let name = query.environment { conditions.append(.idBegins(with: OwnedTopic.id(name, ""))) }
+        if let tenant = query.tenant { conditions.append(.member("tenant", is: tenant)) }
+        if let wanted = query.classification { conditions.append(.member("classification", is: wanted.rawValue)) }
+        if query.isMine { conditions.append(try belongs(toTenantOf: account)) }
         for word in search.words {
-            let byField = try rows.ids(TopicFields.kind, containing: word).filter { !hidden.contains($0) }
-            let byTag = try search.classification(namedBy: word).map(topicIDs(classified:)) ?? []
-            let byWord = try rows.ids(OwnedTopic.kind, containing: word)
-            conditions.append(byField.isEmpty && byTag.isEmpty ? byWord : Set(byWord + byField + byTag).sorted())
-            hasFieldHits = hasFieldHits || !byField.isEmpty
+            let byField = RowCondition.all([.namesake(TopicFields.kind, .words(word)), .not(hidden)])
+            let byTag = search.classification(namedBy: word).map { RowCondition.member("classification", is: $0.rawValue) }
+            conditions.append(.any([.words(word), byTag ?? .never, byField]))
         }
-        // A subject of the registry need not have a topic.
-        if hasFieldHits { conditions.append(try rows.ids(OwnedTopic.kind)) }
-        var ids = try conditions.first ?? rows.ids(OwnedTopic.kind)
-        for condition in conditions.dropFirst() { ids = ids.filter(Set(condition).contains) }
-        if let prefix = query.environment.map({ OwnedTopic.id($0, "") }) { ids.removeAll { !$0.hasPrefix(prefix) } }
-        guard query.order == nil, !search.words.isEmpty else { return ids }
-        let byName = Set(try rows.ids(OwnedTopic.kind, containing: query.search, inTitle: true))
-        var (named, others): ([String], [String]) = ([], [])
-        for id in ids { if byName.contains(id) { named.append(id) } else { others.append(id) } }
-        return named + others
+        return .all(conditions)
     }
 
     /// The topics for which `TopicView.showsSchemas` is false.
-    fileprivate func topicsWithHiddenSchemas(for account: Account) throws -> Set<String> {
-        guard !account.isPlatformAdmin else { return [] }
-        var hidden = Set(try OwnedTopic.Classification.allCases.filter(\.isRestricted).flatMap(topicIDs(classified:)))
-        let tenants = try tenantNames(of: account)
-        hidden.subtract(try topicIDs(ofTenants: tenants))
-        for tenant in tenants {
+    func hidesSchemas(from account: Account) throws -> RowCondition {
+        guard !account.isPlatformAdmin else { return .never }
+        var granted: [String] = []
+        for tenant in try tenantNames(of: account) {
             for request in try all(
                 ApprovalRequest.self, matching: ["tenant": tenant, "state": "approved"], atMost: .max)
             {
                 guard let id = request.access?.id, let grant = try find(TopicAccess.self, id), grant.state == .ready
                 else { continue }
-                hidden.remove(OwnedTopic.id(grant.environment, grant.topic))
+                granted.append(OwnedTopic.id(grant.environment, grant.topic))
             }
         }
-        return hidden
+        let restricted = OwnedTopic.Classification.allCases.filter(\.isRestricted).map(\.rawValue)
+        return .all([
+            .member("classification", among: restricted), .not(try belongs(toTenantOf: account)),
+            .not(.id(among: granted)),
+        ])
     }
 
-    private func topicIDs(ofTenants tenants: Set<String>) throws -> [String] {
-        try tenants.flatMap { try topicIDs(where: "tenant", is: $0) }
-    }
-
-    private func topicIDs(classified classification: OwnedTopic.Classification) throws -> [String] {
-        try topicIDs(where: "classification", is: classification.rawValue)
-    }
-
-    private func topicIDs(where member: String, is value: String) throws -> [String] {
-        try rows.ids(OwnedTopic.kind, where: member, is: value)
+    /// The rows of the tenants in which the account is a member.
+    func belongs(toTenantOf account: Account) throws -> RowCondition {
+        .member("tenant", among: Array(try tenantNames(of: account)))
     }
 }
