@@ -90,6 +90,7 @@ let modules: [Target] = [
     cModule("CCompression", links: ["z", "zstd", "lz4", "snappy"]),
     cModule("COpenSSL", links: ["ssl", "crypto"]),
     cModule("CCurl", links: ["curl"]),
+    cModule("CMarkdown", links: ["cmark-gfm", "cmark-gfm-extensions"]),
 
     // Base.
     module("Primitives", .on, ["CShims"]),
@@ -132,6 +133,7 @@ let modules: [Target] = [
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
+    module("Markdown", .off, ["CMarkdown"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
     // Clients.
@@ -225,9 +227,9 @@ let modules: [Target] = [
         "PortalWeb", .off,
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger",
-            "SchemaRegistry", "Transport", "HTTPRouting", "Telemetry", "MyelinClient", "Tables", "UsageStore",
-            "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird", "Logging", "Mustache", "NIOCore",
-            "OrderedCollections",
+            "SchemaRegistry", "Transport", "HTTPRouting", "Markdown", "Telemetry", "MyelinClient", "Tables",
+            "UsageStore", "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird", "Logging",
+            "Mustache", "NIOCore", "OrderedCollections",
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Applications/Snippets",
@@ -356,6 +358,7 @@ let unitTests: [Target] = [
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
+    tests("Markdown", ["Markdown"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),
     tests(

@@ -43,6 +43,7 @@ def test_the_bill_names_packages_and_libraries_and_nothing_of_the_machine(tmp_pa
     components = {one["name"]: one for one in json.loads(text)["components"]}
     assert components["swift-nio"]["purl"] == PURLS[0]
     assert components.keys() >= {"swift", "libssl3", "libcurl4", "libsqlite3-0", "libzstd1", "zlib1g", "libc6"}
+    assert any(name.startswith("libcmark-gfm") for name in components)
     version = subprocess.check_output(["dpkg-query", "-Wf", "${Version}", "libssl3"], text=True)
     assert components["libssl3"]["version"] == version
     assert "secret" not in text and '"/' not in text and "://" not in text

@@ -22,12 +22,13 @@ COPY infra/container infra/container
 RUN swift build -c release && infra/container/assemble .build/release /image
 
 FROM debian:bookworm-slim
-# What the executables link that is not in the base: compression, checksums, io_uring, SQLite, TLS, HTTP; and the public
-# certificate authorities. Not pinned: security updates come in with every build.
+# What the executables link that is not in the base: compression, checksums, io_uring, SQLite, TLS, HTTP, Markdown; and the
+# public certificate authorities. Not pinned: security updates come in with every build.
 # hadolint ignore=DL3008
 RUN apt-get update \
     && apt-get install -y --no-install-recommends \
         ca-certificates libcurl4 libisal2 liblz4-1 libsnappy1v5 libsqlite3-0 libssl3 libstdc++6 liburing2 libzstd1 zlib1g \
+        libcmark-gfm0.29.0.gfm.6 libcmark-gfm-extensions0.29.0.gfm.6 \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --home-dir /var/lib/myelin --shell /usr/sbin/nologin myelin \
     && install -d -o myelin -g myelin -m 0700 /var/lib/myelin

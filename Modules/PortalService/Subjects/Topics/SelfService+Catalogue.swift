@@ -68,7 +68,8 @@ extension SelfService {
                 }
                 ids = Array(ids.dropFirst(start).prefix(count))
             }
-            let total = start == 0 && ids.count < count ? ids.count : try rows.rows.count(OwnedTopic.kind, where: wanted)
+            let total =
+                start == 0 && ids.count < count ? ids.count : try rows.rows.count(OwnedTopic.kind, where: wanted)
             let withoutFields = try rows.rows.ids(OwnedTopic.kind, where: .all([hidden, .id(among: ids)]))
             let entries = try ids.compactMap { id -> CatalogueEntry? in
                 guard let topic = try rows.find(OwnedTopic.self, id) else { return nil }
@@ -128,7 +129,9 @@ extension StoredRows {
         if query.isMine { conditions.append(try belongs(toTenantOf: account)) }
         for word in search.words {
             let byField = RowCondition.all([.namesake(TopicFields.kind, .words(word)), .not(hidden)])
-            let byTag = search.classification(namedBy: word).map { RowCondition.member("classification", is: $0.rawValue) }
+            let byTag = search.classification(namedBy: word).map {
+                RowCondition.member("classification", is: $0.rawValue)
+            }
             conditions.append(.any([.words(word), byTag ?? .never, byField]))
         }
         return .all(conditions)
