@@ -40,6 +40,10 @@ public enum AlterConfigRefusal: Error, Hashable, Sendable, Codable {
     /// A client metrics subscription needs a name.
     case missingName
     case tooManySubscriptions(countMax: Int)
+    /// The id of a group is empty or too long.
+    case invalidGroupID(byteCountMax: Int)
+    /// Too many groups have settings, in the cluster or in one tenant's namespace.
+    case tooManyGroups(countMax: Int, namespace: String?)
     /// The cluster's metadata level does not support this yet.
     case levelTooLow(Int16, needed: Int16)
     /// The policies that the request violates; never empty.
@@ -77,17 +81,23 @@ public struct AlterConfigs: ControllerCommand {
     public var resources: [Alteration]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
+    /// The bounds of the broker that took the request; nil stands for the controller's own.
+    public var groupBounds: GroupBounds?
 
-    public init(_ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false) {
+    public init(
+        _ resources: [(target: ConfigTarget, changes: [Change])], validateOnly: Bool = false,
+        groupBounds: GroupBounds? = nil
+    ) {
         self.resources = resources.map { Alteration(target: $0.target, changes: $0.changes) }
         self.validateOnly = validateOnly
+        self.groupBounds = groupBounds
     }
 
     /// The results, in request order.
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        state.decideEach(resources.map { ($0.target, $0.changes) }, validateOnly) {
+        state.decideEach(resources.map { ($0.target, $0.changes) }, validateOnly, groupBounds) {
             target, changes throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = changes.map(\.name)
@@ -115,17 +125,23 @@ public struct ReplaceConfigs: ControllerCommand {
     public var resources: [Replacement]
     /// Returns the outcome without writing anything.
     public var validateOnly: Bool
+    /// The bounds of the broker that took the request; nil stands for the controller's own.
+    public var groupBounds: GroupBounds?
 
-    public init(_ resources: [(target: ConfigTarget, configs: [NewTopic.Config])], validateOnly: Bool = false) {
+    public init(
+        _ resources: [(target: ConfigTarget, configs: [NewTopic.Config])], validateOnly: Bool = false,
+        groupBounds: GroupBounds? = nil
+    ) {
         self.resources = resources.map { Replacement(target: $0.target, configs: $0.configs) }
         self.validateOnly = validateOnly
+        self.groupBounds = groupBounds
     }
 
     /// The results, in request order.
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        state.decideEach(resources.map { ($0.target, $0.configs) }, validateOnly) {
+        state.decideEach(resources.map { ($0.target, $0.configs) }, validateOnly, groupBounds) {
             target, configs throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = configs.map(\.name)
@@ -156,21 +172,41 @@ extension MetadataImage {
             throw .tooManySubscriptions(countMax: ClientMetricsSubscription.countMax)
         }
     }
+
+    fileprivate func checkGroup(
+        _ id: String, after records: [MetadataRecord], within bounds: GroupBounds
+    ) throws(AlterConfigRefusal) {
+        var own = Dictionary(uniqueKeysWithValues: configEntries(of: .group(id)).map { ($0.name, $0.value) })
+        var changed: [String] = []
+        for record in records {
+            if case .configRemoved(_, let name) = record { own[name] = nil }
+            guard case .configSet(_, let name, let value) = record else { continue }
+            own[name] = value
+            changed.append(name)
+        }
+        do { try bounds.check(own, changed: changed) } catch { throw .setting(error) }
+    }
 }
 
 extension ControllerState {
     fileprivate func decideEach<Request>(
-        _ resources: [(target: ConfigTarget, Request)], _ validateOnly: Bool,
+        _ resources: [(target: ConfigTarget, Request)], _ validateOnly: Bool, _ groupBounds: GroupBounds?,
         _ decideOne: (ConfigTarget, Request) throws(AlterConfigRefusal) -> [MetadataRecord]
     ) -> Decision<[Result<Done, AlterConfigRefusal>]> {
         let counts = Dictionary(resources.map { ($0.target, 1) }, uniquingKeysWith: +)
         var draft = Draft(self)
         let check = topicCheck
+        lazy var groups = ConfiguredGroups(image)
+        lazy var bounds = groupBounds ?? GroupBounds(settings)
         let outcome = resources.map { target, request in
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
                 let records = try decideOne(target, request)
                 if case .clientMetrics = target.kind { try draft.image.checkRoomForSubscription(target.name) }
+                if target.kind == .group, !records.isEmpty {
+                    try image.checkGroup(target.name, after: records, within: bounds)
+                    if image.configEntries(of: .group(target.name)).isEmpty { try groups.admit(target.name) }
+                }
                 if let check, target.kind == .topic, let topic = image.topic(named: target.name) {
                     let violations = check.violations(topic, in: image, after: records)
                     guard violations.isEmpty else { throw .policies(violations) }
@@ -188,7 +224,7 @@ extension ControllerState {
     fileprivate func isAgreed(_ name: String, on resource: ConfigResource) -> Bool {
         guard image.allowsClusters, name == BrokerKey<Int>.inSyncReplicasMinDefault.name else { return false }
         switch resource {
-        case .topic, .clientMetrics: return false
+        case .topic, .clientMetrics, .group: return false
         case .broker, .brokerDefaults: return true
         }
     }
@@ -210,7 +246,15 @@ extension ControllerState {
                 throw .levelTooLow(image.featureLevel(Features.metadata.name), needed: Features.quotaLevel)
             }
             return .clientMetrics(target.name)
-        case .brokerLogger, .group, .unknown: throw .unsupportedResource(target.kind)
+        case .group:
+            guard (1...ConfiguredGroups.idByteCountMax).contains(target.name.utf8.count) else {
+                throw .invalidGroupID(byteCountMax: ConfiguredGroups.idByteCountMax)
+            }
+            guard image.allowsNewGroups else {
+                throw .levelTooLow(image.featureLevel(Features.metadata.name), needed: Features.groupLevel)
+            }
+            return .group(target.name)
+        case .brokerLogger, .unknown: throw .unsupportedResource(target.kind)
         }
     }
 
@@ -241,6 +285,7 @@ extension ControllerState {
     ) throws(SettingError) -> SettingDefinition {
         if case .topic = resource { return try SettingsTable.topic.definition(of: name) }
         if case .clientMetrics = resource { return try SettingsTable.clientMetrics.definition(of: name) }
+        if case .group = resource { return try SettingsTable.group.definition(of: name) }
         let definition = try SettingsTable.broker.definition(of: name)
         guard definition.scope != .readOnly else { throw .readOnly(name: name) }
         return definition
@@ -271,7 +316,7 @@ extension ControllerState {
                 .first { $0.name == definition.name }?.value
         case .broker, .brokerDefaults:
             return image.configValue(definition.name, of: resource) ?? settings.text(of: definition.name)
-        case .clientMetrics: return image.configValue(definition.name, of: resource) ?? definition.defaultValue
+        case .clientMetrics, .group: return image.configValue(definition.name, of: resource) ?? definition.defaultValue
         }
     }
 }

@@ -75,11 +75,12 @@ extension UpdateFeatureRefusal: CustomStringConvertible {
             "controller \(id) does not support the level, or is unreachable: upgrade, start or remove it first"
         case .downgrade(let current): "the level is \(current), and the request does not allow a downgrade"
         case .factsInUse(let current):
-            "the metadata holds data that needs level \(current), such as a second broker, a reassignment, or a "
-                + "partition without leader"
+            "the metadata holds data that needs level \(current), such as a second broker, a reassignment, a "
+                + "partition without leader, or settings of groups"
         case .unsafeDowngrade: "unsafe downgrades are not supported: ask for a safe downgrade"
         case .duplicate: "the request names the feature more than once"
         case .required: "the feature cannot be turned off"
+        case .implied(let level): "the feature is on exactly when \(Features.metadata.name) has level \(level) or more"
         }
     }
 }

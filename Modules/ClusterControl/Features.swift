@@ -16,8 +16,9 @@ public enum Features {
     /// reassignments, draining and losses. Level 3 adds client quotas and client metrics subscriptions. Level 4 adds
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
     /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
-    /// second credential. A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 8)
+    /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups.
+    /// A level can be lowered as long as nothing that it added is in use.
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 9)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -32,16 +33,22 @@ public enum Features {
     static let tenantQuotaLevel: Int16 = 7
     /// From this level of `metadata` on an access rule may be bound to a topic, and a user may have two credentials.
     static let bindingLevel: Int16 = 8
+    /// From this level of `metadata` on there may be groups of the consumer protocol, share groups, and their settings.
+    public static let groupLevel: Int16 = 9
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
     public static let transactions = FeatureRange(name: "transaction.version", levelMin: 1, levelMax: 2)
 
     /// The features that this version supports, sorted by name, for ApiVersions and broker registration.
-    ///
-    /// Kafka's other features (`metadata.version`, `group.version`, `share.version`) describe things that Myelin does
-    /// not have, so they are not advertised.
     public static let supported = [metadata, transactions]
+
+    /// Kafka's features for the consumer protocol (KIP-848) and for share groups with dead letters (KIP-932, KIP-1191).
+    /// They are not stored: both are at their highest level from `groupLevel` on, and off before.
+    public static let implied = [
+        FeatureRange(name: "group.version", levelMin: 1, levelMax: 1),
+        FeatureRange(name: "share.version", levelMin: 1, levelMax: 2),
+    ]
 }
 
 extension MetadataImage {
@@ -60,9 +67,21 @@ extension MetadataImage {
     /// Whether access rules may be bound to topics.
     public var bindsAccessEntries: Bool { featureLevel(Features.metadata.name) >= Features.bindingLevel }
 
+    /// Whether every broker understands the records of consumer-protocol groups and share groups, and their settings.
+    public var allowsNewGroups: Bool { featureLevel(Features.metadata.name) >= Features.groupLevel }
+
+    /// The features that are on, as Kafka's clients are told: the stored ones and those that they imply, by name.
+    public func announcedFeatures() -> [(name: String, level: Int16)] {
+        let implied = allowsNewGroups ? Features.implied.map { (name: $0.name, level: $0.levelMax) } : []
+        return (features() + implied).sorted { $0.name < $1.name }
+    }
+
     /// Refuses a setting of topics that a broker of the cluster might not enforce.
     func checkLevel(forSetting name: String) throws(SettingError) {
         let level = featureLevel(Features.metadata.name)
+        if !allowsNewGroups, name == TopicKey<Bool>.takesDeadLetters.name {
+            throw .levelTooLow(name: name, level: level, needed: Features.groupLevel)
+        }
         guard level < Features.validationLevel, schemaValidationSettings.contains(where: { $0.name == name }) else {
             return
         }
@@ -75,6 +94,7 @@ extension MetadataImage {
 
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }
         if level < Features.validationLevel, hasValidationSettings { return true }
@@ -157,6 +177,8 @@ public enum UpdateFeatureRefusal: Error, Hashable, Sendable, Codable {
     case duplicate
     /// The feature is required and cannot be turned off.
     case required
+    /// The feature is on from this level of `myelin.metadata` on, and cannot be switched by itself.
+    case implied(byMetadataLevel: Int16)
 }
 
 /// Raises or lowers feature levels. Each update succeeds or is refused independently.
@@ -189,7 +211,8 @@ public struct UpdateFeatures: ControllerCommand {
             }
             decision.outcome.append(.success(Done()))
             let current = state.image.featureLevel(update.name)
-            guard !validateOnly, current != update.level else { continue }
+            let isStored = Features.supported.contains { $0.name == update.name }
+            guard !validateOnly, isStored, current != update.level else { continue }
             // Bound rules do not prevent going back, because every cluster with a portal has some.
             if update.name == Features.metadata.name, update.level < Features.bindingLevel,
                 state.image.security.hasBoundEntries
@@ -208,6 +231,13 @@ public struct UpdateFeatures: ControllerCommand {
 
     private func refusal(of update: FeatureUpdate, on state: ControllerState) -> UpdateFeatureRefusal? {
         let image = state.image
+        // Kafka's guides turn share groups on with this request, so it succeeds when they are on.
+        if let feature = Features.implied.first(where: { $0.name == update.name }) {
+            guard image.allowsNewGroups, update.level != 0 else {
+                return .implied(byMetadataLevel: Features.groupLevel)
+            }
+            return feature.contains(update.level) ? nil : .unsupportedLevel(update.level, supported: feature)
+        }
         guard let feature = Features.supported.first(where: { $0.name == update.name }) else {
             return .unknownFeature(update.name)
         }

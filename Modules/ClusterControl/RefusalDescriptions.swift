@@ -91,10 +91,8 @@ extension AlterConfigRefusal: CustomStringConvertible {
     public var description: String {
         switch self {
         case .unsupportedResource(.brokerLogger): "levels of single loggers cannot be changed: use log.level"
-        case .unsupportedResource(.group): "configuration of single groups is not supported"
         case .unsupportedResource(.unknown(let number)): "resource type \(number) is not supported"
-        case .unsupportedResource(.topic), .unsupportedResource(.broker), .unsupportedResource(.clientMetrics):
-            "the resource type is not supported"
+        case .unsupportedResource: "the resource type is not supported"
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .illegalTopicName(let problem): problem.description
         case .invalidBrokerID(let name): "'\(name)' is not a valid broker id"
@@ -108,6 +106,10 @@ extension AlterConfigRefusal: CustomStringConvertible {
         case .missingName: "a subscription to client metrics needs a name"
         case .tooManySubscriptions(let countMax):
             "there are \(countMax) client metrics subscriptions, which is the limit"
+        case .invalidGroupID(let byteCountMax): "the id of a group with settings has 1 to \(byteCountMax) bytes"
+        case .tooManyGroups(let countMax, let namespace):
+            "\(countMax) groups\(namespace.map { " that begin with '\($0).'" } ?? "") have settings, which is the "
+                + "limit: remove the settings of groups that are gone"
         case .levelTooLow(let level, let needed):
             "the cluster has \(Features.metadata.name) level \(level), and this needs \(needed): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version"

@@ -14,6 +14,8 @@ public enum SettingOrigin: Int, Sendable, Comparable, CaseIterable, Codable {
     case builtIn
     /// Set on a client metrics subscription, which inherits nothing.
     case subscription
+    /// Set on the group itself, which comes before all broker settings.
+    case group
 
     public static func < (left: SettingOrigin, right: SettingOrigin) -> Bool { left.rawValue < right.rawValue }
 
@@ -58,6 +60,7 @@ public struct BrokerSettings: Sendable, Equatable {
         try add(layers.flags, from: .flag)
         try addEnvironment(layers.environment)
         try add(layers.file, from: .file)
+        try checkHeartbeatIntervals()
     }
 
     /// Reads a setting.

@@ -26,7 +26,9 @@ extension SettingDefinition {
             guard let number = Double(plain), number.isFinite else { throw malformed(value) }
             guard allowed != .fraction || (0...1).contains(number) else { throw notAllowed(value) }
             return plain
-        case .string, .password: try checkText(text, value)
+        case .string, .password:
+            try checkText(text, value)
+            if case .oneOfInAnyCase = allowed { return text.lowercased() }
         case .list: try checkList([String].split(text), value)
         }
         return text
@@ -47,6 +49,8 @@ extension SettingDefinition {
         let isAllowed =
             switch allowed {
             case .oneOf(let values): values.contains(text)
+            case .oneOfInAnyCase(let values): values.contains(text.lowercased())
+            case .shareOffsetReset: ShareOffsetReset.read(text) != nil
             case .nonEmpty: !text.isEmpty
             case .beginning(let beginnings): beginnings.contains { text.hasPrefix($0) && text != $0 }
             case .principals: SuperUsers.read(text) != nil
@@ -62,6 +66,7 @@ extension SettingDefinition {
         let isAllowed =
             switch allowed {
             case .someOf(let values): elements.allSatisfy(values.contains)
+            case .oneOrMoreOf(let values): !elements.isEmpty && elements.allSatisfy(values.contains)
             case .nonEmpty: !elements.isEmpty
             case .oneElement: elements.count == 1
             case .listeners: ListenerAddress.parse(elements) != nil

@@ -17,6 +17,10 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     /// 0 to 1, both included.
     case fraction
     case oneOf([String])
+    /// One of these words in upper or lower case. It is stored in lower case.
+    case oneOfInAnyCase([String])
+    /// A list whose elements are all of these, and that is not empty.
+    case oneOrMoreOf([String])
     /// A list whose elements are all of these; it may be empty.
     case someOf([String])
     case nonEmpty
@@ -48,6 +52,8 @@ public enum AllowedValues: Hashable, Sendable, Codable {
     case topicName
     /// The same, but not beginning with `_`, as the topics of the cluster, the registry and the portal do.
     case applicationTopicName
+    /// Text that reads as a `ShareOffsetReset`.
+    case shareOffsetReset
 }
 
 /// What a number counts.
@@ -106,7 +112,7 @@ public struct SettingDefinition: Hashable, Sendable {
     public let effect: SettingEffect
     /// The description shown to users.
     public let documentation: String
-    /// For a topic setting: the broker settings it defaults from, most specific first; empty for a broker setting.
+    /// For a setting of a topic or group: the broker settings it defaults from, most specific first.
     public let brokerSettings: [BrokerSynonym]
 
     init(
@@ -163,7 +169,10 @@ extension AllowedValues: CustomStringConvertible {
         case .between(let low, let high): "\(low) to \(high)"
         case .betweenOr(let low, let high, let special): "\(low) to \(high), or \(special)"
         case .fraction: "0 to 1"
-        case .oneOf(let values): values.map { $0.isEmpty ? "empty" : $0 }.joined(separator: ", ")
+        case .oneOf(let values), .oneOfInAnyCase(let values):
+            values.map { $0.isEmpty ? "empty" : $0 }.joined(separator: ", ")
+        case .oneOrMoreOf(let values): "one or more of \(values.joined(separator: ", "))"
+        case .shareOffsetReset: "earliest, latest, or by_duration: with a duration such as PT2H"
         case .someOf(let values): "any of \(values.joined(separator: ", "))"
         case .nonEmpty: "text that is not empty"
         case .beginning(let beginnings): "text that begins with \(beginnings.joined(separator: " or "))"

@@ -16,6 +16,10 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     case missing(name: String)
     /// Brokers of an older version may still be running, and would ignore the setting.
     case levelTooLow(name: String, level: Int16, needed: Int16)
+    /// A group's value lies outside what the brokers let groups set.
+    case outOfBounds(name: String, value: Int64, min: Int64, max: Int64)
+    /// The value must be lower than that of another setting.
+    case notBelow(name: String, value: Int64, other: String, otherValue: Int64)
 }
 
 extension SettingError: CustomStringConvertible {
@@ -32,6 +36,11 @@ extension SettingError: CustomStringConvertible {
         case .levelTooLow(let name, let level, let needed):
             "\(name) needs level \(needed) of myelin.metadata, and the cluster has level \(level): run "
                 + "'myelin cluster upgrade --finalize' when every node runs the new version"
+        case .outOfBounds(let name, let value, let min, let max):
+            "\(name): \(value) is not allowed; the brokers allow \(min) to \(max) "
+                + "(\(GroupBounds.names(bounding: name).min), \(GroupBounds.names(bounding: name).max))"
+        case .notBelow(let name, let value, let other, let otherValue):
+            "\(name) is \(value) and must be lower than \(other), which is \(otherValue)"
         }
     }
 }
@@ -39,7 +48,7 @@ extension SettingError: CustomStringConvertible {
 extension SettingError {
     /// The end of an error message, showing the unit suffixes that the setting accepts.
     private static func example(of name: String) -> String {
-        switch (SettingsTable.topic[name] ?? SettingsTable.broker[name])?.unit {
+        switch (SettingsTable.topic[name] ?? SettingsTable.broker[name] ?? SettingsTable.group[name])?.unit {
         case .milliseconds, .seconds, .minutes, .hours: ", nor a time such as 7d or 1h30m"
         case .bytes: ", nor a size such as 64MiB"
         case .some(.none), .count, nil: ""

@@ -21,10 +21,13 @@ public struct SettingsTable: Sendable {
     public static let broker = SettingsTable(
         nodeSettings + networkSettings + clusterSettings + logSettings + cleanerSettings + topicDefaultSettings
             + groupSettings + transactionSettings + securitySettings + registrySettings + portalSettings
-            + portalMailSettings + usageSettings)
+            + portalMailSettings + usageSettings + groupProtocolSettings)
 
     /// Settings of topics.
     public static let topic = SettingsTable(topicSettings)
+
+    /// Settings of single groups.
+    public static let group = SettingsTable(singleGroupSettings)
 
     /// Settings of subscriptions to metrics of clients.
     public static let clientMetrics = SettingsTable(clientMetricsSettings)

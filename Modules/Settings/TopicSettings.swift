@@ -65,6 +65,9 @@ private let topicContentSettings: [SettingDefinition] = [
         "unclean.leader.election.enable", .boolean, default: nil, .oneOf(["false"]),
         from: ["unclean.leader.election.enable"], meaning: uncleanElectionMeaning),
     SettingDefinition(
+        "errors.deadletterqueue.group.enable", .boolean, default: "false",
+        meaning: "Whether share groups may name the topic as their dead-letter topic."),
+    SettingDefinition(
         "myelin.owner", .string, default: "", .topicName,
         meaning: "Tenant (team) that owns the topic. Empty: no owner."),
     SettingDefinition(
@@ -117,7 +120,7 @@ private let topicUnusedSettings: [SettingDefinition] = [
     unused("segment.jitter.ms", .long, "0", .atLeast(0), "Random time taken off the age at which segments close."),
 ]
 
-private func unused(
+func unused(
     _ name: String, _ kind: SettingKind, _ defaultValue: String?, _ allowed: AllowedValues,
     from brokerSettings: [BrokerSynonym] = [], _ documentation: String
 ) -> SettingDefinition {

@@ -247,7 +247,7 @@ extension BrokerShard {
 extension ConfigResource {
     fileprivate var affectsEveryTopic: Bool {
         switch self {
-        case .topic, .clientMetrics: false
+        case .topic, .clientMetrics, .group: false
         case .broker, .brokerDefaults: true
         }
     }

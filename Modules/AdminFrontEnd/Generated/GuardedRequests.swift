@@ -62,12 +62,6 @@ extension DescribeConfigsRequest: GuardedRequest {
     }
 }
 
-extension AlterConfigsRequest: GuardedRequest {
-    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
-        return keep(\.resources, version) { gate.refusal(.alterConfigs, configOf: $0.resourceType, $0.resourceName) }
-    }
-}
-
 extension AlterReplicaLogDirsRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.alter) { return .refused(code) }
@@ -98,12 +92,6 @@ extension ElectLeadersRequest: GuardedRequest {
     package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
         if let code = gate.refusal(.alter) { return .refused(code) }
         return .granted
-    }
-}
-
-extension IncrementalAlterConfigsRequest: GuardedRequest {
-    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
-        return keep(\.resources, version) { gate.refusal(.alterConfigs, configOf: $0.resourceType, $0.resourceName) }
     }
 }
 

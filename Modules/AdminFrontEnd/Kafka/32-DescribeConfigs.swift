@@ -46,7 +46,10 @@ extension BrokerShard {
             // Loggers have no individual levels, so Kafka's tools show an empty list.
             return target.kind == .broker ? configs.brokerEntries() : []
         case .clientMetrics: return configs.clientMetricsEntries(of: target.name)
-        case .group, .unknown: throw .unsupportedResource(target.kind)
+        case .group:
+            guard !target.name.isEmpty else { throw .emptyGroupID }
+            return configs.groupEntries(of: target.name)
+        case .unknown: throw .unsupportedResource(target.kind)
         }
     }
 }
@@ -57,6 +60,7 @@ enum DescribeConfigRefusal: Error {
     case illegalTopicName(TopicNameProblem)
     case unknownTopic(String)
     case invalidBrokerID(String)
+    case emptyGroupID
     /// Each broker knows its own static settings only.
     case otherBroker(NodeID)
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterControl
+internal import ClusterSecurity
 internal import ControllerNode
-internal import KafkaAdminProtocol
-internal import KafkaFrontEnd
+package import KafkaAdminProtocol
+package import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Shard
 
 extension BrokerShard {
@@ -18,7 +21,8 @@ extension BrokerShard {
                 configs: resource.configs.map { NewTopic.Config(name: $0.name, value: $0.value) }
             )
         }
-        command(ReplaceConfigs(resources, validateOnly: request.validateOnly)) { [self] result in
+        let bounds = GroupBounds(configs.settings)
+        command(ReplaceConfigs(resources, validateOnly: request.validateOnly, groupBounds: bounds)) { [self] result in
             var response = AlterConfigsResponse()
             response.responses = request.resources.enumerated().map { place, resource in
                 var answer = AlterConfigsResponse.AlterConfigsResourceResponse()
@@ -48,5 +52,23 @@ struct AlterConfigAnswer {
             case .failure(let refusal): (code, message) = (refusal.kafkaCode, refusal.description)
             }
         }
+    }
+}
+
+extension AlterConfigsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        keep(\.resources, version) {
+            gate.refusal(ofAltering: $0.resourceType, $0.resourceName, to: $0.configs.map { ($0.name, $0.value) })
+        }
+    }
+}
+
+extension RequestGate {
+    /// Brokers write a group's dead letters, so the client that names their topic must also be allowed to write to it.
+    func refusal(ofAltering type: Int8, _ name: String, to configs: [(name: String, value: String?)]) -> ErrorCode? {
+        if let code = refusal(.alterConfigs, configOf: type, name) { return code }
+        let named = configs.first { $0.name == GroupKey<String>.deadLetterTopic.name }
+        guard let topic = named?.value, !topic.isEmpty else { return nil }
+        return refusal(.write, .topic, topic)
     }
 }

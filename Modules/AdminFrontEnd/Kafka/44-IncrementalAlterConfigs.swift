@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import ClusterControl
-internal import KafkaAdminProtocol
-internal import KafkaFrontEnd
+package import KafkaAdminProtocol
+package import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
+internal import Settings
 internal import Shard
 
 extension BrokerShard {
@@ -22,7 +24,8 @@ extension BrokerShard {
                 }
             )
         }
-        command(AlterConfigs(resources, validateOnly: request.validateOnly)) { [self] result in
+        let bounds = GroupBounds(configs.settings)
+        command(AlterConfigs(resources, validateOnly: request.validateOnly, groupBounds: bounds)) { [self] result in
             answerAlter(request, context) { place in
                 let answer = AlterConfigAnswer(result, at: place)
                 return (answer.code, answer.message)
@@ -55,6 +58,14 @@ extension AlterConfigs.Operation {
         case 2: self = .append
         case 3: self = .subtract
         default: preconditionFailure("operation \(kafkaOperation)")
+        }
+    }
+}
+
+extension IncrementalAlterConfigsRequest: GuardedRequest {
+    package mutating func pass(_ gate: RequestGate, version: Int16) -> Passage<Response> {
+        keep(\.resources, version) {
+            gate.refusal(ofAltering: $0.resourceType, $0.resourceName, to: $0.configs.map { ($0.name, $0.value) })
         }
     }
 }

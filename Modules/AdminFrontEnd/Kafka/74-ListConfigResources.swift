@@ -41,7 +41,7 @@ extension BrokerShard {
         case .topic: image.topicsByName().map(\.name)
         case .broker, .brokerLogger: image.brokers().map { String($0.id.rawValue) }
         case .clientMetrics: image.clientMetricsSubscriptions()
-        case .group: []
+        case .group: image.configuredGroups()
         }
     }
 }
@@ -52,6 +52,5 @@ private enum ListedResource: Int8, CaseIterable {
     case broker = 4
     case brokerLogger = 8
     case clientMetrics = 16
-    /// No group has settings of its own.
     case group = 32
 }

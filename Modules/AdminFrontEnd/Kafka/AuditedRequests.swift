@@ -83,11 +83,11 @@ extension AlterReplicaLogDirsRequest: AuditedRequest {
 // MARK: Settings
 
 extension AuditedPart {
-    /// Describes a change of settings. Values are included only for topics, whose settings are never secret.
+    /// Describes a change of settings. Values are included only for topics and groups, whose settings are never secret.
     fileprivate init(configOf type: Int8, _ name: String, _ configs: [(name: String, value: String?)]) {
         let kind = ConfigTarget.Kind(kafkaType: type)
         let told = configs.map { config in
-            guard kind == .topic else { return config.name }
+            guard kind == .topic || kind == .group else { return config.name }
             return config.value.map { "\(config.name)=\($0)" } ?? "\(config.name) unset"
         }
         self.init("\(kind.auditWord):\(name)", told.joined(separator: ", "))

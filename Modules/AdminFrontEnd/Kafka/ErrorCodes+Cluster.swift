@@ -68,7 +68,7 @@ extension UpdateFeatureRefusal {
         switch self {
         case .unknownFeature, .duplicate, .required: .invalidRequest
         case .unsupportedLevel, .unsupportedByBroker, .unsupportedByController, .downgrade, .factsInUse,
-            .unsafeDowngrade:
+            .unsafeDowngrade, .implied:
             .invalidUpdateVersion
         }
     }

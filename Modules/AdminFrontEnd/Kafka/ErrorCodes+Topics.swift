@@ -39,8 +39,8 @@ extension AlterConfigRefusal {
         case .unknownTopic: .unknownTopicOrPartition
         case .illegalTopicName: .invalidTopicException
         case .setting, .nullValue, .duplicateConfig, .agreedByAll: .invalidConfig
-        case .missingName: .invalidRequest
-        case .tooManySubscriptions, .policies: .policyViolation
+        case .missingName, .invalidGroupID: .invalidRequest
+        case .tooManySubscriptions, .tooManyGroups, .policies: .policyViolation
         case .levelTooLow: .unsupportedVersion
         }
     }
@@ -49,7 +49,7 @@ extension AlterConfigRefusal {
 extension DescribeConfigRefusal {
     var kafkaCode: ErrorCode {
         switch self {
-        case .unsupportedResource, .invalidBrokerID, .otherBroker: .invalidRequest
+        case .unsupportedResource, .invalidBrokerID, .emptyGroupID, .otherBroker: .invalidRequest
         case .illegalTopicName: .invalidTopicException
         case .unknownTopic: .unknownTopicOrPartition
         }
@@ -57,7 +57,8 @@ extension DescribeConfigRefusal {
 
     var message: String {
         switch self {
-        case .unsupportedResource(let kind): "\(kind) has no settings here; only topics and brokers do"
+        case .unsupportedResource(let kind): "\(kind) has no settings here; only topics, groups and brokers do"
+        case .emptyGroupID: "the id of the group is empty"
         case .illegalTopicName(let problem): problem.description
         case .unknownTopic(let name): "there is no topic '\(name)'"
         case .invalidBrokerID(let text): "'\(text)' is not a valid broker id"
@@ -76,6 +77,7 @@ extension SettingOrigin {
         case .flag, .environment, .file: 4
         case .builtIn: 5
         case .subscription: 7
+        case .group: 8
         }
     }
 }

@@ -26,9 +26,19 @@ struct AccessNeed: Hashable, Sendable {
         AccessNeed(operation, .cluster, ResourcePattern.clusterName)
     }
 
-    /// Settings of topics belong to the topic, all others to the cluster, as in Kafka.
+    /// Settings of a topic or group belong to it, all others to the cluster, as in Kafka.
     static func settings(_ operation: AccessOperation, of resource: Admin.ConfigResource) -> AccessNeed {
-        resource.type == .topic ? AccessNeed(operation, .topic, resource.name) : .cluster(operation)
+        switch resource.type {
+        case .topic: AccessNeed(operation, .topic, resource.name)
+        case .group: AccessNeed(operation, .group, resource.name)
+        case .broker, .clientMetrics, .unspecified: .cluster(operation)
+        }
+    }
+
+    /// Brokers write a group's dead letters, so the client that names their topic must be allowed to write to it.
+    static func deadLetters(_ change: Admin.ConfigAlteration) -> AccessNeed? {
+        let namesTopic = change.name == GroupKey<String>.deadLetterTopic.name && change.operation != .delete
+        return namesTopic && !change.value.isEmpty ? AccessNeed(.write, .topic, change.value) : nil
     }
 }
 

@@ -138,6 +138,8 @@ extension RPCError {
             case .unknown(_, nil): "'myelin config list' shows the settings."
             case .malformed(let name, _, _), .notAllowed(let name, _, _), .notAList(let name), .missing(let name):
                 "'myelin config explain \(name)' tells what it takes."
+            case .outOfBounds(let name, _, _, _), .notBelow(let name, _, _, _):
+                "'myelin config explain \(name)' tells what it means."
             case .readOnly: "Change it where the node is started, and restart the node."
             case .levelTooLow: "'myelin cluster features' shows the levels."
             }

@@ -147,7 +147,9 @@ extension AdminService {
         }
         methods.on(Admin.configDescribe, description) { [self] request, _ in try await configDescribe(request) }
         let alteration = AccessNeeds<Admin.ConfigAlterRequest> { request in
-            request.resources.map { .settings(.alterConfigs, of: $0.resource) }
+            request.resources.flatMap {
+                [.settings(.alterConfigs, of: $0.resource)] + $0.alterations.compactMap(AccessNeed.deadLetters)
+            }
         }
         methods.on(Admin.configAlter, alteration) { [self] request, _ in try await configAlter(request) }
         let explanation = AccessNeeds<Admin.ConfigExplainRequest> { [.settings(.describeConfigs, of: $0.resource)] }

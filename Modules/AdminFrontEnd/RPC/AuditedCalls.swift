@@ -125,11 +125,11 @@ extension Admin.ConfigAlteration {
 extension Admin.ConfigAlterRequest: AuditedCall {
     var auditedParts: [AuditedPart] {
         resources.map { altered in
-            // Only topic settings are audited with their values, because others may be secrets.
-            let isTopic = altered.resource.type == .topic
+            // Only settings of topics and groups are audited with their values, because others may be secrets.
+            let isPublic = [.topic, .group].contains(altered.resource.type)
             return AuditedPart(
                 "\(altered.resource.type):\(altered.resource.name)",
-                altered.alterations.map { isTopic ? $0.told : $0.name }.joined(separator: ", "))
+                altered.alterations.map { isPublic ? $0.told : $0.name }.joined(separator: ", "))
         }
     }
 }

@@ -15,7 +15,8 @@ extension AdminService {
             case .topic: .topic
             case .broker: .broker
             case .clientMetrics: .clientMetrics
-            case .group, .unspecified: throw RPCError(unsupported: request.type)
+            case .group: .group
+            case .unspecified: throw RPCError.resourceWithoutType
             }
         return .with {
             $0.entries = table.definitions.map { definition in
@@ -116,7 +117,9 @@ extension AdminService {
                 changes: try alteration.alterations.map { try AlterConfigs.Change(checking: $0) }
             )
         }
-        let outcomes = try await command(AlterConfigs(resources, validateOnly: request.validateOnly))
+        let bounds: GroupBounds = await ask { shard, reply in reply(GroupBounds(shard.configs.settings)) }
+        let outcomes = try await command(
+            AlterConfigs(resources, validateOnly: request.validateOnly, groupBounds: bounds))
         let image = await image()
         return .with {
             $0.resources = zip(request.resources, outcomes).map { alteration, outcome in
@@ -137,7 +140,8 @@ extension AdminService {
             switch target.kind {
             case .topic: .topic
             case .clientMetrics: .clientMetrics
-            case .broker, .brokerLogger, .group, .unknown: .broker
+            case .group: .group
+            case .broker, .brokerLogger, .unknown: .broker
             }
         for name in names {
             do throws(SettingError) { _ = try table.definition(of: name) } catch { throw RPCError(error) }
@@ -161,20 +165,15 @@ extension ConfigTarget {
         case .topic: self.init(.topic, name: resource.name)
         case .broker: self.init(.broker, name: resource.name)
         case .clientMetrics: self.init(.clientMetrics, name: resource.name)
-        case .group, .unspecified: throw RPCError(unsupported: resource.type)
+        case .group: self.init(.group, name: resource.name)
+        case .unspecified: throw .resourceWithoutType
         }
     }
 }
 
 extension RPCError {
-    fileprivate init(unsupported type: Admin.ConfigResourceType) {
-        if type == .group {
-            self.init(
-                .notSupported, "groups have no settings of their own",
-                remedy: "Settings that begin with 'group.' belong to the broker.")
-        } else {
-            self.init(.invalidRequest, "the resource has no type", remedy: "Name a topic or a broker.")
-        }
+    fileprivate static var resourceWithoutType: RPCError {
+        RPCError(.invalidRequest, "the resource has no type", remedy: "Name a topic, a group or a broker.")
     }
 }
 
@@ -232,6 +231,7 @@ extension Admin.ConfigOrigin {
             case .dynamicBroker: .broker
             case .dynamicDefault: .brokerDefault
             case .subscription: .clientMetrics
+            case .group: .group
             case .flag: .commandLine
             case .environment: .environment
             case .file: .file
@@ -243,7 +243,7 @@ extension Admin.ConfigOrigin {
 extension SettingDefinition {
     fileprivate var validValues: [String] {
         switch allowed {
-        case .oneOf(let values), .someOf(let values): values
+        case .oneOf(let values), .oneOfInAnyCase(let values), .someOf(let values), .oneOrMoreOf(let values): values
         default: kind == .boolean ? ["false", "true"] : []
         }
     }

@@ -21,7 +21,7 @@ extension BrokerShard {
         var response = ApiVersionsResponse()
         response.apiKeys = Self.claimedVersions
         let condition = FeatureRange(name: ProduceRequest.conditionFeature, levelMin: 1, levelMax: 1)
-        response.supportedFeatures = (Features.supported + [condition]).map { feature in
+        response.supportedFeatures = (Features.supported + Features.implied + [condition]).map { feature in
             var key = ApiVersionsResponse.SupportedFeatureKey()
             key.name = feature.name
             key.minVersion = feature.levelMin
@@ -29,7 +29,7 @@ extension BrokerShard {
             return key
         }
         response.finalizedFeaturesEpoch = imageOffset.rawValue
-        response.finalizedFeatures = image.features().map { feature in
+        response.finalizedFeatures = image.announcedFeatures().map { feature in
             var key = ApiVersionsResponse.FinalizedFeatureKey()
             key.name = feature.name
             key.minVersionLevel = feature.level

@@ -24,14 +24,14 @@ public struct ConfigEntry: Hashable, Sendable {
     public var isDefault: Bool { origin == .builtIn }
 }
 
-/// What topics and brokers inherit and override, as one broker sees it.
+/// What topics, groups and brokers inherit and override, as one broker sees it.
 ///
 /// A topic's value comes from the topic, else from its broker settings: those set dynamically for this broker, then for
 /// all brokers, then those given at start, then the defaults; on each level the more specific name first
 /// (`log.retention.ms` before `log.retention.minutes` before `log.retention.hours`).
 public struct EffectiveConfigs: Sendable {
     public let settings: BrokerSettings
-    private let image: MetadataImage
+    let image: MetadataImage
 
     /// - Parameters:
     ///   - settings: The static settings given at start.
@@ -104,9 +104,10 @@ public struct EffectiveConfigs: Sendable {
         }
     }
 
-    private func entry(_ definition: SettingDefinition, override: String?) -> ConfigEntry {
+    /// - Parameter level: The origin of `override`.
+    func entry(_ definition: SettingDefinition, override: String?, on level: SettingOrigin = .topic) -> ConfigEntry {
         let inherited = inheritedSynonyms(of: definition)
-        let own = override.map { ConfigSynonym(name: definition.name, value: $0, origin: .topic) }
+        let own = override.map { ConfigSynonym(name: definition.name, value: $0, origin: level) }
         let value = override ?? inherited.first.map { $0.converted } ?? definition.defaultValue
         let origin = own?.origin ?? inherited.first?.synonym.origin ?? .builtIn
         let builtIn = inherited.isEmpty ? definition.defaultValue : nil

@@ -9,13 +9,16 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
     case brokerDefaults
     /// A subscription to metrics of clients, by its name (KIP-714).
     case clientMetrics(String)
+    /// A consumer group or share group, by its id. It need not exist, and its settings outlast it.
+    case group(String)
 
-    /// Topics by name, then brokers by id, then the defaults, then subscriptions by name.
+    /// Topics by name, then brokers by id, then the defaults, then subscriptions by name, then groups by id.
     public static func < (left: ConfigResource, right: ConfigResource) -> Bool {
         switch (left, right) {
         case (.topic(let one), .topic(let other)): one < other
         case (.broker(let one), .broker(let other)): one < other
         case (.clientMetrics(let one), .clientMetrics(let other)): one < other
+        case (.group(let one), .group(let other)): one < other
         default: left.rank < right.rank
         }
     }
@@ -26,6 +29,7 @@ public enum ConfigResource: Hashable, Comparable, Sendable {
         case .broker: 1
         case .brokerDefaults: 2
         case .clientMetrics: 3
+        case .group: 4
         }
     }
 }

@@ -288,6 +288,9 @@ extension ConfigResource {
         case .clientMetrics(let name):
             fields.integer(1, Int8(4))
             fields.text(2, name)
+        case .group(let id):
+            fields.integer(1, Int8(5))
+            fields.text(2, id)
         }
     }
 
@@ -298,6 +301,7 @@ extension ConfigResource {
         case 2: self = .broker(try fields.integer(3, default: nil))
         case 3: self = .brokerDefaults
         case 4: self = .clientMetrics(try fields.text(2))
+        case 5: self = .group(try fields.text(2))
         default: throw fields.invalid(1, Int64(kind))
         }
     }
