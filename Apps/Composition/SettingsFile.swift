@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import InputFiles
+import TextFiles
 import Settings
 import Yams
 

@@ -106,14 +106,16 @@ final class HTTPChannelHandler: ChannelInboundHandler {
         beginRequest(context)
         switch (state, unwrapInboundIn(data)) {
         case (.receivingHead, .head(let head)):
-            guard head.announcedByteCount <= limits.bodyByteCountMax else { return refuseBody(of: head, context) }
+            guard head.announcedByteCount <= limits.bodyByteCountMax(at: head.uri) else {
+                return refuseBody(of: head, context)
+            }
             state = .receivingBody(head)
             if head.expectsContinue {
                 let interim = HTTPResponseHead(version: head.version, status: .continue)
                 context.writeAndFlush(wrapOutboundOut(.head(interim)), promise: nil)
             }
         case (.receivingBody(let head), .body(let part)):
-            guard body.count + part.readableBytes <= limits.bodyByteCountMax else {
+            guard body.count + part.readableBytes <= limits.bodyByteCountMax(at: head.uri) else {
                 return refuseBody(of: head, context)
             }
             body.append(contentsOf: part.readableBytesView)

@@ -8,6 +8,8 @@ public import Transport
 public struct HTTPLimits: Hashable, Sendable {
     /// A larger body gets 413, larger headers (NIO's bound, 80 KiB) 400.
     public var bodyByteCountMax = 64 << 10
+    /// Other limits of the body, by the beginning of the path, for routes that take whole files.
+    public var uploadByteCountsMax: [String: Int] = [:]
     public var connectionCountMax = 128
     /// Time for a request to arrive whole, from its first byte, and for a new connection to send that byte.
     public var requestMilliseconds: Int64 = 10_000
@@ -17,6 +19,10 @@ public struct HTTPLimits: Hashable, Sendable {
     /// The handler's time limit, after which the client gets 503.
     public var handlerMilliseconds: Int64 = 30_000
     public init() {}
+
+    func bodyByteCountMax(at target: String) -> Int {
+        uploadByteCountsMax.first { target.hasPrefix($0.key) }?.value ?? bodyByteCountMax
+    }
 }
 
 /// The HTTP/1.1 server of the admin port, the schema registry and the portal.

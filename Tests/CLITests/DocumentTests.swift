@@ -4,6 +4,7 @@ import CommandLineTool
 import Foundation
 import Testing
 import Text
+import TextFiles
 
 @Suite("documents for programs")
 struct DocumentTests {

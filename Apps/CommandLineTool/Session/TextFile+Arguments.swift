@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Commands of every kind read files, so all files of the tool see that module.
-@_exported public import InputFiles
+@_exported public import TextFiles
 
 extension TextFile {
     /// Reads a file that the command line names.

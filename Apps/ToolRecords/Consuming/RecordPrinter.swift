@@ -3,6 +3,7 @@
 package import MyelinClient
 import Primitives
 import Text
+import TextFiles
 
 /// Writes records in the form that was asked for.
 package struct RecordPrinter {

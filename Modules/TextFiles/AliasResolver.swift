@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Foundation
-import Yams
+internal import Foundation
+internal import Yams
 
 /// Replaces the aliases and merge keys of YAML by what they stand for, within limits.
 ///

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Text
-import Yams
+internal import Yams
 
 extension JSONValue {
     /// YAML 1.2, fields in the same order as in JSON, a line feed at the end.
@@ -14,15 +14,18 @@ extension JSONValue {
         case .number(let text):
             Int64(text).map { Node(String($0), Tag(.int)) }
                 ?? (Double(text)?.isFinite == true
-                    ? Node(jsonLine) : Node((Double(text) ?? .nan).description, Tag(.float)))
+                    ? Node(self.text(in: JSONStyle(.compact, .tool))) : Node((Double(text) ?? .nan).description, Tag(.float)))
         case .string(let text): Node(text, Tag(.str), Self.style(of: text))
         case .array(let elements): .sequence(Node.Sequence(elements.map(\.node)))
-        case .object(let members): .mapping(Node.Mapping(members.map { (Node($0.name), $0.value.node) }))
+        case .object(let members): .mapping(Node.Mapping(members.map { (JSONValue.string($0.name).node, $0.value.node) }))
         }
     }
 
-    /// Quotes a string that YAML would otherwise read as a number, a bool or null.
+    /// Quotes a string that YAML would otherwise read as a number, a bool or null. Several lines stay lines.
     private static func style(of value: String) -> Node.Scalar.Style {
-        Resolver.default.resolveTag(of: Node(value)) == .str && !value.isEmpty ? .any : .doubleQuoted
+        if value.utf8.contains(UInt8(ascii: "\n")) { return .literal }
+        // The resolver's patterns are slow, and of the texts that begin with a letter they match only short words.
+        if value.first?.isLetter == true, value.utf8.count > "false".utf8.count { return .any }
+        return Resolver.default.resolveTag(of: Node(value)) == .str && !value.isEmpty ? .any : .doubleQuoted
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Foundation
-import Text
+internal import Text
 
 /// The text of a file, the same however it was saved.
 package struct TextFile {
@@ -29,6 +29,10 @@ package struct TextFile {
         guard bytes.count <= Self.byteCountMax else {
             throw InputError("has more than \(Self.byteCountMax >> 20) MiB", in: name)
         }
+        try self.init(bytes, named: name)
+    }
+
+    package init(_ bytes: [UInt8], named name: String) throws(InputError) {
         self.name = name
         do { text = try SavedText.decode(bytes) } catch {
             let line = Int(error.path.filter(\.isNumber))
@@ -38,7 +42,7 @@ package struct TextFile {
 
     private static func fault(_ error: any Error, in name: String) -> InputError {
         let cause = (error as? CocoaError)?.userInfo[NSUnderlyingErrorKey] as? NSError
-        let text = cause.map { String(cString: strerror(Int32($0.code))) } ?? error.localizedDescription
+        let text = cause.map { unsafe String(cString: strerror(Int32($0.code))) } ?? error.localizedDescription
         return InputError("cannot be read: \(text)", in: name)
     }
 }
