@@ -127,6 +127,7 @@ let modules: [Target] = [
     module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
 
     // Mechanisms.
+    module("TextFiles", .off, ["Text", "Yams"]),
     module(
         "Transport", .unchecked,
         ["COpenSSL", "Primitives", "Text", "Certificates", "WireProtocol", "ClusterSecurity", "NIOCore", "NIOPosix"]),
@@ -258,17 +259,16 @@ let apps: [Target] = [
         "CommandLineTool", in: "Apps", .off,
         [
             "Primitives", "Text", "Certificates", "RecordBatch", "WireProtocol", "AdminProtocol", "StorageEngine",
-            "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "SchemaRegistry", "Transport", "HTTPCalls",
-            "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "InputFiles", "ToolRecords", "ArgumentParser",
+            "ClusterSecurity", "Tenancy", "Usage", "Ledger", "Settings", "SchemaRegistry", "TextFiles", "Transport",
+            "HTTPCalls", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "ToolRecords", "ArgumentParser",
             "Yams",
         ]),
     library(
         "Composition", in: "Apps", .off,
         [
-            "CShims", "Primitives", "Settings", "Transport", "Telemetry", "NodeRuntime", "InputFiles", "ArgumentParser",
+            "CShims", "Primitives", "Settings", "TextFiles", "Transport", "Telemetry", "NodeRuntime", "ArgumentParser",
             "Logging", "Yams",
         ]),
-    library("InputFiles", in: "Apps", .off, ["Text", "Yams"]),
     library(
         "PortalProcess", in: "Apps", .off,
         [
@@ -277,7 +277,7 @@ let apps: [Target] = [
         ]),
     library(
         "ToolRecords", in: "Apps", .on,
-        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "MyelinClient", "Yams"]),
+        ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "TextFiles", "MyelinClient"]),
     program("myelin-broker", at: "Apps/broker", .off, ["Settings", "BrokerProcess", "Composition", "ArgumentParser"]),
     program(
         "myelin-controller", at: "Apps/controller", .off,
@@ -397,8 +397,8 @@ let unitTests: [Target] = [
         "CLI",
         [
             "Primitives", "Text", "RecordBatch", "WireProtocol", "AdminProtocol", "Tenancy", "Usage", "SchemaRegistry",
-            "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI", "CommandLineTool",
-            "InputFiles", "TestNode", "ToolRecords", "myelin", "Yams",
+            "TextFiles", "Transport", "HTTPRouting", "AdminClient", "MyelinClient", "RegistryClient", "PortalAPI",
+            "CommandLineTool", "TestNode", "ToolRecords", "myelin", "Yams",
         ]),
     tests("Simulation", ["Primitives", "SimulatedCluster"]),
 ]

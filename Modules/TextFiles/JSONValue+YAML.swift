@@ -14,10 +14,12 @@ extension JSONValue {
         case .number(let text):
             Int64(text).map { Node(String($0), Tag(.int)) }
                 ?? (Double(text)?.isFinite == true
-                    ? Node(self.text(in: JSONStyle(.compact, .tool))) : Node((Double(text) ?? .nan).description, Tag(.float)))
+                    ? Node(self.text(in: JSONStyle(.compact, .tool)))
+                    : Node((Double(text) ?? .nan).description, Tag(.float)))
         case .string(let text): Node(text, Tag(.str), Self.style(of: text))
         case .array(let elements): .sequence(Node.Sequence(elements.map(\.node)))
-        case .object(let members): .mapping(Node.Mapping(members.map { (JSONValue.string($0.name).node, $0.value.node) }))
+        case .object(let members):
+            .mapping(Node.Mapping(members.map { (JSONValue.string($0.name).node, $0.value.node) }))
         }
     }
 

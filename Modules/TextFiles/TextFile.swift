@@ -41,7 +41,7 @@ package struct TextFile {
     }
 
     private static func fault(_ error: any Error, in name: String) -> InputError {
-        let cause = (error as? CocoaError)?.userInfo[NSUnderlyingErrorKey] as? NSError
+        let cause = unsafe (error as? CocoaError)?.userInfo[NSUnderlyingErrorKey] as? NSError
         let text = cause.map { unsafe String(cString: strerror(Int32($0.code))) } ?? error.localizedDescription
         return InputError("cannot be read: \(text)", in: name)
     }
