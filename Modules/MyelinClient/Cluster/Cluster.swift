@@ -14,6 +14,7 @@ struct TopicView: Sendable {
         let leaderEpoch: LeaderEpoch
     }
 
+    let id: TopicID
     /// Ordered by partition index.
     let partitions: [Partition]
 }
@@ -36,7 +37,7 @@ actor Cluster {
     /// How often the client asks which brokers there are, so that it outlives those that it began with.
     private static let brokerWatchInterval = Duration.seconds(10)
     /// The newest Metadata version that the client sends.
-    private static let metadataVersion: Int16 = 9
+    private static let metadataVersion: Int16 = 10
 
     private struct SessionKey: Hashable {
         let address: NetworkAddress
@@ -211,6 +212,7 @@ actor Cluster {
             guard topic.errorCode == 0 else { throw ClientError(code: topic.errorCode, "topic \(name)") }
             let ordered = topic.partitions.sorted { $0.partitionIndex < $1.partitionIndex }
             topics[name] = TopicView(
+                id: topic.topicID,
                 partitions: ordered.map {
                     TopicView.Partition(leader: NodeID($0.leaderID), leaderEpoch: LeaderEpoch($0.leaderEpoch))
                 })

@@ -57,6 +57,10 @@ public actor Consumer {
     private var arrivalWaiter: CheckedContinuation<Void, Never>?
     private var mustJoin = false
     private var heartbeats: Task<Void, Never>?
+    /// The wait before the next heartbeat.
+    private var heartbeatPause: Task<Void, Never>?
+    /// Whether the coordinator has yet to hear that the consumer follows a new assignment.
+    private var mustAcknowledge = false
     /// The offsets of records that were returned to the caller but not yet committed.
     private var uncommitted: [TopicPartition: Offset] = [:]
     private var commitDeadline: Deadline?
@@ -135,6 +139,7 @@ public actor Consumer {
         pollDeadline = Deadline(afterMilliseconds: Int64(settings.pollMillisecondsMax))
         try await commitIfDue()
         if mustJoin { try await join() }
+        try await reconcileIfDue()
         try await lookUpPlaces()
         guard !hasReachedEnd else { return [] }
         startFetches()
@@ -387,11 +392,18 @@ public actor Consumer {
         let cluster = cluster
         try await retrying(
             "committing for group \(member.group)", until: Deadline(afterMilliseconds: settings.requestMilliseconds)
-        ) { () async throws(ClientError) in try await member.commit(offsets, through: cluster) }
+        ) { () async throws(ClientError) in try await current(member).commit(offsets, through: cluster) }
         for (partition, offset) in offsets where uncommitted[partition] == offset {
             uncommitted[partition] = nil
         }
         commitDeadline = settings.commitMilliseconds.map { Deadline(afterMilliseconds: $0) }
+    }
+
+    /// The same member with the epoch that heartbeats have brought since. A member that has lost its partitions keeps
+    /// its old epoch, so that the coordinator refuses its commit.
+    private func current(_ member: Membership) -> Membership {
+        guard settings.groupProtocol == .consumer, let membership, !membership.memberID.isEmpty else { return member }
+        return membership
     }
 
     /// The membership and the uncommitted offsets, for a transaction to commit.
@@ -413,9 +425,10 @@ public actor Consumer {
     /// Goes back to the committed offsets after a transaction was aborted.
     func rewind() { takeAssignment(places.mapValues { Place(end: $0.end) }) }
 
-    private func commitIfDue() async throws(ClientError) {
+    /// - Parameter isRevoking: Whether partitions are about to go to another member.
+    private func commitIfDue(isRevoking: Bool = false) async throws(ClientError) {
         guard membership != nil, let interval = settings.commitMilliseconds, !uncommitted.isEmpty else { return }
-        guard commitDeadline?.hasPassed ?? false || mustJoin else {
+        guard commitDeadline?.hasPassed ?? false || mustJoin || isRevoking else {
             if commitDeadline == nil { commitDeadline = Deadline(afterMilliseconds: interval) }
             return
         }
@@ -429,7 +442,7 @@ public actor Consumer {
     }
 
     private func join() async throws(ClientError) {
-        heartbeats?.cancel()
+        stopHeartbeats()
         let cluster = cluster
         let deadline = Deadline(afterMilliseconds: Int64(settings.pollMillisecondsMax))
         while var member = membership {
@@ -438,13 +451,12 @@ public actor Consumer {
                 let joined = try await retrying("joining group \(member.group)", until: deadline) {
                     () async throws(ClientError) in try await joining.join(through: cluster)
                 }
+                member.reconciliation = Reconciliation()
                 member.adopt(joined)
                 membership = member
                 mustJoin = false
                 takeAssignment(Dictionary(uniqueKeysWithValues: joined.assigned.map { ($0, Place()) }))
-                heartbeats = Task { [weak self] in
-                    await Self.beat(for: self, every: member.settings.heartbeatMilliseconds)
-                }
+                heartbeats = Task { [weak self] in await Self.beat(for: self) }
                 return
             } catch {
                 guard error.endsMembership, !deadline.hasPassed else { throw error }
@@ -456,13 +468,39 @@ public actor Consumer {
         }
     }
 
+    /// Follows the assignment that a heartbeat of the consumer protocol has brought. Partitions that stay keep their
+    /// positions.
+    private func reconcileIfDue() async throws(ClientError) {
+        guard membership?.reconciliation.isDue == true else { return }
+        try await commitIfDue(isRevoking: true)
+        guard !mustJoin, let (all, kept) = membership?.reconciliation.follow() else { return }
+        let returned = uncommitted.filter { kept.contains($0.key) }
+        takeAssignment(
+            Dictionary(all.map { ($0, Place(next: kept.contains($0) ? places[$0]?.next : nil)) }) { $1 })
+        uncommitted = returned
+        mustAcknowledge = true
+        heartbeatPause?.cancel()
+    }
+
     /// Sends heartbeats until the member must rejoin. It holds the consumer weakly between heartbeats.
-    private static func beat(for consumer: Consumer?, every milliseconds: Int64) async {
+    private static func beat(for consumer: Consumer?) async {
         weak let consumer = consumer
         while !Task.isCancelled {
-            try? await Task.sleep(for: .milliseconds(milliseconds))
+            let pause = await consumer?.startHeartbeatPause()
+            await pause?.value
             guard !Task.isCancelled, await consumer?.sendHeartbeat() == true else { return }
         }
+    }
+
+    private func stopHeartbeats() {
+        heartbeats?.cancel()
+        heartbeatPause?.cancel()
+    }
+
+    private func startHeartbeatPause() -> Task<Void, Never>? {
+        guard !mustAcknowledge, let milliseconds = membership?.heartbeatMilliseconds else { return nil }
+        heartbeatPause = Task { try? await Task.sleep(for: .milliseconds(milliseconds)) }
+        return heartbeatPause
     }
 
     /// Sends one heartbeat and returns whether the consumer is still a member.
@@ -475,11 +513,16 @@ public actor Consumer {
             membership?.forget()
             return false
         }
+        mustAcknowledge = false
         do throws(ClientError) {
-            try await member.heartbeat(through: cluster)
+            guard let answer = try await member.heartbeat(through: cluster), !Task.isCancelled else { return true }
+            membership?.adopt(answer)
+            if membership?.reconciliation.isDue == true { wake() }
             return true
         } catch {
-            guard error.endsMembership else { return true }
+            // The consumer protocol has no other request to report a lasting refusal, so the next join throws it.
+            let isFinal = settings.groupProtocol == .consumer && error.isLastingRefusal
+            guard error.endsMembership || isFinal, !Task.isCancelled else { return true }
             mustJoin = true
             if error.reason != .refused("REBALANCE_IN_PROGRESS") { membership?.forget() }
             wake()
@@ -491,14 +534,16 @@ public actor Consumer {
     public func close() async throws(ClientError) {
         guard !isClosed else { return }
         isClosing = true
-        heartbeats?.cancel()
         defer {
+            stopHeartbeats()
             isClosed = true
             wake()
         }
         await cluster.close(lane)
         guard let member = membership else { return }
+        // Heartbeats go on during the commit, which needs the current epoch.
         if settings.commitMilliseconds != nil { try await commit() }
+        stopHeartbeats()
         try await member.leave(through: cluster)
         await cluster.close(member.lane)
     }
@@ -509,9 +554,12 @@ extension ClientError {
     fileprivate var endsMembership: Bool {
         switch reason {
         case .refused("REBALANCE_IN_PROGRESS"), .refused("ILLEGAL_GENERATION"), .refused("UNKNOWN_MEMBER_ID"): true
+        case .refused("FENCED_MEMBER_EPOCH"): true
         default: false
         }
     }
+
+    fileprivate var isLastingRefusal: Bool { if case .refused = reason { !isRetriable } else { false } }
 }
 
 /// The records of a consumer, one after the other.

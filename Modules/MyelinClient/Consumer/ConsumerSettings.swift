@@ -14,6 +14,15 @@ public enum IsolationLevel: Int8, Sendable {
     case readCommitted = 1
 }
 
+/// How the members of a group agree on their partitions.
+public enum GroupProtocol: Sendable {
+    /// One member computes the assignment, and all members stop reading while it changes.
+    case classic
+    /// The coordinator computes the assignment, and only the partitions that move are stopped (KIP-848). It also sets
+    /// the timing, so `sessionMilliseconds` and `heartbeatMilliseconds` do not apply.
+    case consumer
+}
+
 /// The configuration of a `Consumer`.
 public struct ConsumerSettings: Equatable, Sendable {
     public var offsetReset = OffsetReset.earliest
@@ -28,6 +37,8 @@ public struct ConsumerSettings: Equatable, Sendable {
     public var rack = ""
     /// The interval of automatic commits; nil turns them off.
     public var commitMilliseconds: Int64? = 5_000
+    /// Members with different protocols can be in one group, so an application can change it one instance at a time.
+    public var groupProtocol = GroupProtocol.classic
     /// The session timeout: a member that sends no heartbeat for this long is removed from its group.
     public var sessionMilliseconds: Int32 = 45_000
     public var heartbeatMilliseconds: Int64 = 3_000

@@ -4,7 +4,7 @@ internal import KafkaProtocol
 internal import Primitives
 internal import RecordBatch
 
-/// One member's side of the classic group protocol: join, sync, heartbeat, leave, committed offsets.
+/// One member's side of a group: join, sync, heartbeat and leave of the classic protocol, and committed offsets.
 ///
 /// This value only holds the member's state. Its owner decides when to send requests and when to retry.
 struct Membership {
@@ -13,36 +13,51 @@ struct Membership {
     let lane: Lane
     var topics: [String] = []
     private(set) var memberID = ""
+    /// The generation of a classic group, or the member epoch of the consumer protocol.
     private(set) var generation: Int32 = -1
+    private(set) var heartbeatMilliseconds: Int64
+    /// The member id for the consumer protocol. The member chooses it, and keeps it when it joins again (KIP-1082).
+    let chosenID = "myelin-" + (0..<2).map { _ in String(UInt64.random(in: .min ... .max), radix: 36) }.joined()
+    /// Empty in the classic protocol.
+    var reconciliation = Reconciliation()
 
     init(group: String, settings: ConsumerSettings, lane: Lane) {
         self.group = group
         self.settings = settings
         self.lane = lane
+        heartbeatMilliseconds = settings.heartbeatMilliseconds
     }
 
-    /// The result of one join and sync.
+    /// The result of one join and sync, or of one heartbeat of the consumer protocol.
     struct Joined: Sendable {
         let memberID: String
         let generation: Int32
-        let assigned: [TopicPartition]
+        /// What the member reads at once, in the classic protocol.
+        var assigned: [TopicPartition] = []
+        /// What the coordinator wants the member to read, in the consumer protocol; nil if that has not changed.
+        var target: Set<Reconciliation.Partition>?
+        var heartbeatMilliseconds: Int64?
     }
 
     mutating func adopt(_ joined: Joined) {
         memberID = joined.memberID
         generation = joined.generation
+        heartbeatMilliseconds = joined.heartbeatMilliseconds ?? heartbeatMilliseconds
+        if let target = joined.target { reconciliation.target = target }
     }
 
     /// Resets a member that the coordinator no longer knows, so that it joins as a new one.
     mutating func forget() {
         memberID = ""
         generation = -1
+        reconciliation = Reconciliation()
     }
 
     // MARK: Joining
 
     /// Joins and waits for the assignment. Other members may take up to `pollMillisecondsMax` to rejoin.
     func join(through cluster: Cluster) async throws(ClientError) -> Joined {
+        guard settings.groupProtocol == .classic else { return try await heartbeat(epoch: 0, through: cluster) }
         let timeout = Int64(settings.pollMillisecondsMax) + 5_000
         var response = try await cluster.coordinator(of: .group(group), lane).call(
             joinRequest(as: memberID), newest: 7, withinMilliseconds: timeout)
@@ -133,8 +148,10 @@ struct Membership {
 
     /// Tells the coordinator that this member is alive.
     ///
+    /// - Returns: The coordinator's answer in the consumer protocol; nil in the classic one.
     /// - Throws: `.refused("REBALANCE_IN_PROGRESS")` and others after which it must join again.
-    func heartbeat(through cluster: Cluster) async throws(ClientError) {
+    func heartbeat(through cluster: Cluster) async throws(ClientError) -> Joined? {
+        guard settings.groupProtocol == .classic else { return try await heartbeat(epoch: generation, through: cluster) }
         var request = HeartbeatRequest()
         request.groupID = group
         request.generationID = generation
@@ -142,6 +159,7 @@ struct Membership {
         let response = try await cluster.coordinator(of: .group(group), lane).call(
             request, newest: 4, withinMilliseconds: settings.heartbeatMilliseconds)
         guard response.errorCode == 0 else { throw ClientError(code: response.errorCode, "group \(group)") }
+        return nil
     }
 
     func commit(_ offsets: [TopicPartition: Offset], through cluster: Cluster) async throws(ClientError) {
@@ -161,7 +179,7 @@ struct Membership {
             return entry
         }
         let response = try await cluster.coordinator(of: .group(group), lane).call(
-            request, newest: 8, withinMilliseconds: settings.requestMilliseconds)
+            request, newest: 9, withinMilliseconds: settings.requestMilliseconds)
         for topic in response.topics {
             for partition in topic.partitions {
                 try check(partition.errorCode, of: topic.name, partition.partitionIndex)
@@ -214,7 +232,11 @@ struct Membership {
     }
 
     private func check(_ code: Int16, of topic: String, _ partition: Int32) throws(ClientError) {
-        guard code == 0 else { throw ClientError(code: code, "group \(group), \(topic)-\(partition)") }
+        guard code != 0 else { return }
+        let error = ClientError(code: code, "group \(group), \(topic)-\(partition)")
+        // A heartbeat has raised the epoch meanwhile, and the next attempt has the new one.
+        let isStale = code == ErrorCode.staleMemberEpoch.rawValue
+        throw isStale ? ClientError(error.reason, error.message, isRetriable: true) : error
     }
 
     /// The committed offsets of those partitions that have one.
@@ -249,6 +271,7 @@ struct Membership {
 
     func leave(through cluster: Cluster) async throws(ClientError) {
         guard !memberID.isEmpty else { return }
+        guard settings.groupProtocol == .classic else { return _ = try await heartbeat(epoch: -1, through: cluster) }
         var member = LeaveGroupRequest.MemberIdentity()
         member.memberID = memberID
         var request = LeaveGroupRequest()
