@@ -108,6 +108,10 @@ extension Admin {
         public var members: [GroupMember] = []
         /// Why this id could not be described.
         public var error: RPCError?
+        /// The group epoch for which the members' targets were computed; nil for a classic group.
+        public var assignmentEpoch: Int32?
+        /// The settings that the group has for itself, ascending by name. Empty for a caller that may not read them.
+        public var configs: [ConfigEntry] = []
 
         public init() {}
 
@@ -121,6 +125,8 @@ extension Admin {
             try visitor.field(7, "generation", &generation)
             try visitor.field(8, "members", &members)
             try visitor.field(9, "error", &error)
+            try visitor.field(10, "assignmentEpoch", &assignmentEpoch)
+            try visitor.field(11, "configs", &configs)
         }
     }
 
@@ -135,6 +141,16 @@ extension Admin {
         public var clientHost = ""
         /// What it reads, ascending by topic.
         public var assignment: [TopicPartitions] = []
+        /// The member epoch. It is nil in a classic group, where the following fields are empty.
+        public var epoch: Int32?
+        /// What it will read when the group is stable, ascending by topic.
+        public var targetAssignment: [TopicPartitions] = []
+        /// Whether it still speaks the classic protocol in a group of the type `consumer`.
+        public var isClassic = false
+        /// The topics that it has subscribed to by name, ascending.
+        public var subscribedTopics: [String] = []
+        /// The regular expression that it has subscribed to; empty if there is none.
+        public var subscribedPattern = ""
 
         public init() {}
 
@@ -144,6 +160,11 @@ extension Admin {
             try visitor.field(3, "clientID", &clientID)
             try visitor.field(4, "clientHost", &clientHost)
             try visitor.field(5, "assignment", &assignment)
+            try visitor.field(6, "epoch", &epoch)
+            try visitor.field(7, "targetAssignment", &targetAssignment)
+            try visitor.field(8, "isClassic", &isClassic)
+            try visitor.field(9, "subscribedTopics", &subscribedTopics)
+            try visitor.field(10, "subscribedPattern", &subscribedPattern)
         }
     }
 
@@ -205,6 +226,8 @@ extension Admin {
         public var timeLagMilliseconds: Int64 = 0
         /// Why this id could not be described.
         public var error: RPCError?
+        /// `classic`, `consumer` or `share`; empty from an older broker.
+        public var groupType = ""
 
         public init() {}
 
@@ -215,6 +238,7 @@ extension Admin {
             try visitor.field(4, "recordLag", &recordLag)
             try visitor.field(5, "timeLagMilliseconds", &timeLagMilliseconds)
             try visitor.field(6, "error", &error)
+            try visitor.field(7, "groupType", &groupType)
         }
     }
 
@@ -222,7 +246,7 @@ extension Admin {
     public struct PartitionLag: Message {
         public var topic = ""
         public var partition = PartitionIndex(0)
-        /// nil while nothing is committed.
+        /// nil while nothing is committed. For a share group the start offset, below which all records are finished.
         public var committedOffset: Offset?
         /// First offset that can be read.
         public var logStartOffset = Offset(0)
@@ -240,6 +264,8 @@ extension Admin {
         public var clientHost = ""
         /// Why numbers are missing.
         public var error: RPCError?
+        /// For a share group, the records that were delivered and are not finished yet; nil for other groups.
+        public var inFlightCount: Int64?
 
         public init() {}
 
@@ -255,10 +281,11 @@ extension Admin {
             try visitor.field(9, "clientID", &clientID)
             try visitor.field(10, "clientHost", &clientHost)
             try visitor.field(11, "error", &error)
+            try visitor.field(12, "inFlightCount", &inFlightCount)
         }
     }
 
-    /// Moves the committed offsets of a group that has no members.
+    /// Moves the committed offsets, or a share group's start offsets, of a group that has no members.
     public struct GroupOffsetResetRequest: Message {
         public var groupID = ""
         /// Which partitions; empty takes all of the topics that the group has committed offsets for.

@@ -9,7 +9,7 @@ import WireProtocol
 
 struct ConfigAlter: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
-        commandName: "alter", abstract: "Changes settings of a topic, a broker or a subscription while it runs.",
+        commandName: "alter", abstract: "Changes settings of a topic, a group, a broker or a subscription.",
         discussion: """
             All changes of one call are made, or none. What cannot change while a broker runs is refused.
 
@@ -17,6 +17,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
               myelin config alter --topic orders --set retention.ms=86400000
               myelin config alter --broker all --set log.retention.ms=604800000 --dry-run
               myelin config alter --topic orders --unset retention.ms
+              myelin config alter --group jobs --set share.auto.offset.reset=earliest
               myelin config alter --client-metrics all --set 'metrics=*'
             """)
 
@@ -31,7 +32,7 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
 
     func validate() throws {
         if resourceOptions.resource == nil {
-            throw ValidationError("Say whose settings: --topic, --broker or --client-metrics")
+            throw ValidationError("Say whose settings: --topic, --group, --broker or --client-metrics")
         }
         if changes.alterations.isEmpty {
             throw ValidationError("Nothing to change: give --set, --unset, --append or --subtract")

@@ -13,10 +13,13 @@ struct ConfigCommand: ParsableCommand {
         ])
 }
 
-/// The resource to configure: a topic, a broker or a client metrics subscription.
+/// The resource to configure: a topic, a group, a broker or a client metrics subscription.
 struct ConfigResourceOptions: ParsableArguments {
     @Option(help: ArgumentHelp("The settings of this topic.", valueName: "name"))
     var topic: String?
+
+    @Option(help: ArgumentHelp("The settings of this consumer group or share group.", valueName: "id"))
+    var group: String?
 
     @Option(help: ArgumentHelp("The settings of this broker, or of all brokers: all.", valueName: "id|all"))
     var broker: BrokerChoice?
@@ -26,7 +29,8 @@ struct ConfigResourceOptions: ParsableArguments {
 
     /// nil when none was named.
     var resource: Admin.ConfigResource? {
-        topic.map { .topic($0) } ?? broker.map { .broker($0.id) } ?? clientMetrics.map { .clientMetrics($0) }
+        if let group { return .group(group) }
+        return topic.map { .topic($0) } ?? broker.map { .broker($0.id) } ?? clientMetrics.map { .clientMetrics($0) }
     }
 
     var owner: SettingOwner? {
@@ -35,14 +39,15 @@ struct ConfigResourceOptions: ParsableArguments {
             case .topic: .topic
             case .broker: .broker
             case .clientMetrics: .clientMetrics
-            case .group, .unspecified: nil
+            case .group: .group
+            case .unspecified: nil
             }
         }
     }
 
     func validate() throws {
-        guard [topic != nil, broker != nil, clientMetrics != nil].count(where: \.self) < 2 else {
-            throw ValidationError("Give one of --topic, --broker and --client-metrics")
+        guard [topic != nil, group != nil, broker != nil, clientMetrics != nil].count(where: \.self) < 2 else {
+            throw ValidationError("Give one of --topic, --group, --broker and --client-metrics")
         }
     }
 }

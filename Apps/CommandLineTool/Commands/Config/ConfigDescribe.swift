@@ -32,7 +32,7 @@ struct ConfigDescribe: ParsableCommand, NodeCommand {
 
     func validate() throws {
         if resourceOptions.resource == nil {
-            throw ValidationError("Say whose settings: --topic, --broker or --client-metrics")
+            throw ValidationError("Say whose settings: --topic, --group, --broker or --client-metrics")
         }
     }
 

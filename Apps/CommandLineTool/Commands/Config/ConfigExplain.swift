@@ -81,7 +81,7 @@ struct SettingReport: Report {
         facts.add("allowed", Cell("\(definition.allowed)"))
         facts.add("kind", Cell(kindText))
         if !meaning.relatives.isEmpty {
-            let name = meaning.owner == .topic ? "defaults from" : "default of"
+            let name = meaning.owner == .broker ? "default of" : "defaults from"
             facts.add(name, Cell(meaning.relatives.joined(separator: ", ")))
         }
         facts.add("change", Cell(connection?.repeated(in: meaning.change) ?? meaning.change))

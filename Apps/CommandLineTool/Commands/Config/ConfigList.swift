@@ -20,14 +20,14 @@ struct ConfigList: ParsableCommand, ToolCommand {
     @Argument(help: "Names, or patterns with * and ?.", completion: .settings)
     var patterns: [String] = []
 
-    @Option(help: "broker, topic or client-metrics; without it all.")
+    @Option(help: "broker, topic, group or client-metrics; without it all.")
     var kind: SettingOwner?
 
     @OptionGroup var outputOptions: OutputOptions
 
     func run(in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
-        let owners = kind.map { [$0] } ?? [.topic, .broker, .clientMetrics]
+        let owners = kind.map { [$0] } ?? [.topic, .broker, .group, .clientMetrics]
         let meanings = owners.flatMap { owner in
             owner.table.definitions.map { SettingMeaning(definition: $0, owner: owner) }
         }.filter { meaning in wanted.isEmpty || wanted.contains { $0.matches(meaning.definition.name) } }

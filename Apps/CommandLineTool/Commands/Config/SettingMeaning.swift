@@ -5,13 +5,14 @@ import Settings
 
 /// A kind of resource that has settings.
 enum SettingOwner: String, CaseIterable {
-    case broker, topic
+    case broker, topic, group
     case clientMetrics = "client-metrics"
 
     var table: SettingsTable {
         switch self {
         case .broker: .broker
         case .topic: .topic
+        case .group: .group
         case .clientMetrics: .clientMetrics
         }
     }
@@ -22,7 +23,7 @@ struct SettingMeaning {
     let definition: SettingDefinition
     let owner: SettingOwner
 
-    /// Looks `key` up among the settings of `owner`. Without an owner, tries brokers, then topics, then client metrics.
+    /// Looks `key` up among the settings of `owner`. Without an owner, tries each kind of resource in turn.
     ///
     /// - Throws: A failure that suggests the nearest name, if no table has the setting.
     init(of key: String, owner: SettingOwner?) throws {
@@ -52,11 +53,11 @@ struct SettingMeaning {
     /// Names of the settings that this one takes its default from, or gives its value to.
     var relatives: [String] {
         switch owner {
-        case .topic: definition.brokerSettings.map(\.name)
+        case .topic, .group: definition.brokerSettings.map(\.name)
         case .clientMetrics: []
         case .broker:
-            SettingsTable.topic.definitions.filter { topic in
-                topic.brokerSettings.contains { $0.name == definition.name }
+            (SettingsTable.topic.definitions + SettingsTable.group.definitions).filter { dependent in
+                dependent.brokerSettings.contains { $0.name == definition.name }
             }.map(\.name)
         }
     }
@@ -77,6 +78,7 @@ struct SettingMeaning {
     var change: String {
         switch (owner, definition.scope) {
         case (.topic, _): "myelin topic alter TOPIC --set \(definition.name)=VALUE"
+        case (.group, _): "myelin config alter --group GROUP --set \(definition.name)=VALUE"
         case (.clientMetrics, _): "myelin config alter --client-metrics NAME --set \(definition.name)=VALUE"
         case (.broker, .clusterWide): "myelin config alter --broker all --set \(definition.name)=VALUE"
         case (.broker, .readOnly):

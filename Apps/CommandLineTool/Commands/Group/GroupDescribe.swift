@@ -10,6 +10,9 @@ struct GroupDescribe: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "describe", abstract: "Shows the members of groups and what each one reads.",
         discussion: """
+            In a group of the type consumer or share, the broker assigns the partitions. A member whose EPOCH is below the \
+            assignment epoch has yet to reach its TARGET. 'myelin config alter --group' changes the group's settings.
+
             EXAMPLES:
               myelin group describe billing
               myelin group describe billing --output json | jq '.groups[0].members'
@@ -50,25 +53,35 @@ struct GroupDescriptionReport: Report {
         facts.add("state", Cell(group.state))
         facts.add("type", Cell(group.groupType))
         facts.add("assignor", Cell(group.protocolName.isEmpty ? "-" : group.protocolName))
-        facts.add("generation", "\(group.generation)")
+        facts.add(group.assignmentEpoch == nil ? "generation" : "group epoch", "\(group.generation)")
+        if let epoch = group.assignmentEpoch { facts.add("assignment epoch", "\(epoch)") }
         facts.add("coordinator", "node \(group.coordinatorID)")
         facts.add("members", "\(group.members.count)")
+        for config in group.configs { facts.add(config.name, Cell(config.value ?? "")) }
         return facts
     }
 
     private func memberLines(_ group: Admin.GroupDescription, _ terminal: Terminal) -> [String] {
         guard !group.members.isEmpty else { return [] }
-        var table = Table([
-            .text("MEMBER"), .text("INSTANCE"), .text("CLIENT"), .text("HOST"), .number("PARTITIONS"),
-            .text("ASSIGNMENT"),
-        ])
+        let hasEpochs = group.assignmentEpoch != nil
+        var table = Table(
+            [
+                .text("MEMBER"), .text("INSTANCE"), .text("CLIENT"), .text("HOST"), .number("PARTITIONS"),
+                .text("ASSIGNMENT"),
+            ] + (hasEpochs ? [.number("EPOCH"), .text("PROTOCOL"), .text("TARGET")] : []))
         for member in group.members {
             let count = member.assignment.reduce(0) { $0 + $1.partitions.count }
-            let topics = member.assignment.map { "\($0.topic):\($0.partitions.map { "\($0)" }.joined(separator: ","))" }
-            table.add([
+            var cells: [Cell] = [
                 Cell(member.memberID), Cell(member.groupInstanceID), Cell(member.clientID), Cell(member.clientHost),
-                "\(count)", Cell(topics.joined(separator: " ")),
-            ])
+                "\(count)", Cell(member.assignment.shown),
+            ]
+            if hasEpochs {
+                let target = member.targetAssignment.shown
+                cells.append(Cell(member.epoch.map { "\($0)" } ?? "-"))
+                cells.append(Cell(member.isClassic ? "classic" : group.groupType))
+                cells.append(Cell(target == member.assignment.shown ? "reached" : target.isEmpty ? "nothing" : target))
+            }
+            table.add(cells)
         }
         return [""] + table.lines(on: terminal)
     }
@@ -80,6 +93,7 @@ extension Admin.GroupDescription {
             "groupId": .string(groupID), "state": .string(state), "groupType": .string(groupType),
             "protocolType": .string(protocolType), "protocolName": .string(protocolName),
             "coordinatorId": .integer(coordinatorID.rawValue), "generation": .integer(generation),
+            "assignmentEpoch": .optional(assignmentEpoch.map(Int64.init)), "configs": .array(configs.map(\.document)),
             "members": .array(members.map(\.document)), "error": .error(error),
         ]
     }
@@ -89,11 +103,20 @@ extension Admin.GroupMember {
     fileprivate var document: JSONValue {
         [
             "memberId": .string(memberID), "groupInstanceId": .string(groupInstanceID), "clientId": .string(clientID),
-            "clientHost": .string(clientHost),
-            "assignment": .array(
-                assignment.map {
-                    ["topic": .string($0.topic), "partitions": .array($0.partitions.map { .integer($0.rawValue) })]
-                }),
+            "clientHost": .string(clientHost), "assignment": assignment.document, "epoch": .optional(epoch.map(Int64.init)),
+            "targetAssignment": epoch == nil ? .null : targetAssignment.document,
+            "isClassic": .boolean(isClassic || epoch == nil), "subscribedTopics": .strings(subscribedTopics),
+            "subscribedPattern": .string(subscribedPattern),
         ]
+    }
+}
+
+extension [Admin.TopicPartitions] {
+    fileprivate var shown: String {
+        map { "\($0.topic):\($0.partitions.map { "\($0)" }.joined(separator: ","))" }.joined(separator: " ")
+    }
+
+    fileprivate var document: JSONValue {
+        .array(map { ["topic": .string($0.topic), "partitions": .array($0.partitions.map { .integer($0.rawValue) })] })
     }
 }

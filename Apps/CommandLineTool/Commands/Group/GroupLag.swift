@@ -14,6 +14,9 @@ struct GroupLag: ParsableCommand, NodeCommand {
             timestamp: what a reader of the group's results waits for. Both are unknown, -, where the group has committed \
             nothing; the total is that of the others, and says what it leaves out.
 
+            A share group has a START offset, below which all records are finished. Its LAG counts the records that are not \
+            finished, and IN FLIGHT those among them that have been delivered.
+
             EXAMPLES:
               myelin group lag
               myelin group lag billing
@@ -70,24 +73,29 @@ struct GroupLagReport: Report {
     }
 
     private func table(_ group: Admin.GroupLag) -> Table {
-        var table = Table([
-            .text("TOPIC"), .number("PARTITION"), .number("COMMITTED"), .number("END"), .number("LAG"),
-            .number("BEHIND"), .text("CLIENT"), .text("HOST"),
-        ])
+        let isShare = group.groupType == "share"
+        var table = Table(
+            [
+                .text("TOPIC"), .number("PARTITION"), .number(isShare ? "START" : "COMMITTED"), .number("END"),
+                .number("LAG"), .number("BEHIND"),
+            ] + (isShare ? [.number("IN FLIGHT")] : [.text("CLIENT"), .text("HOST")]))
         for partition in group.partitions {
-            table.add([
+            let cells: [Cell] = [
                 Cell(partition.topic), "\(partition.partition)", Cell(partition.committedOffset.map { "\($0)" } ?? "-"),
                 partition.error == nil ? "\(partition.highWatermark)" : "-", Cell(shown(records: partition.recordLag)),
-                Cell(shown(milliseconds: partition.timeLagMilliseconds)), Cell(partition.clientID),
-                Cell(partition.clientHost),
-            ])
+                Cell(shown(milliseconds: partition.timeLagMilliseconds)),
+            ]
+            let readers =
+                isShare
+                ? [Cell(shown(records: partition.inFlightCount))] : [Cell(partition.clientID), Cell(partition.clientHost)]
+            table.add(cells + readers)
         }
         let total: [Cell] = [
             Cell("total", .bold), "\(group.partitions.count)", "", "",
             Cell(shown(records: group.knownRecordLag), .bold), Cell(shown(milliseconds: group.knownTimeLag), .bold),
-            "", "",
         ]
-        table.add(total)
+        let inFlightCount = group.partitions.compactMap(\.inFlightCount).reduce(0, +)
+        table.add(total + (isShare ? [Cell(shown(records: inFlightCount), .bold)] : ["", ""]))
         return table
     }
 
@@ -115,7 +123,7 @@ extension Admin.GroupLag {
     fileprivate var document: JSONValue {
         [
             "groupId": .string(groupID), "state": .string(state), "recordLag": .optional(knownRecordLag),
-            "timeLagMilliseconds": .optional(knownTimeLag),
+            "timeLagMilliseconds": .optional(knownTimeLag), "groupType": .string(groupType),
             "uncommittedPartitionCount": .integer(Int64(uncommitted.partitionCount)),
             "uncommittedRecordCount": .integer(uncommitted.recordCount),
             "unansweredPartitionCount": .integer(Int64(unansweredPartitionCount)),
@@ -133,7 +141,7 @@ extension Admin.PartitionLag {
             "logStartOffset": .integer(logStartOffset.rawValue), "highWatermark": .integer(highWatermark.rawValue),
             "recordLag": .optional(recordLag), "timeLagMilliseconds": .optional(timeLagMilliseconds),
             "memberId": .string(memberID), "clientId": .string(clientID), "clientHost": .string(clientHost),
-            "error": .error(error),
+            "inFlightCount": .optional(inFlightCount), "error": .error(error),
         ]
     }
 }

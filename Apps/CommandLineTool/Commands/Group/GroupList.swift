@@ -14,6 +14,7 @@ struct GroupList: ParsableCommand, NodeCommand {
               myelin group list
               myelin group list 'billing*'
               myelin group list --state Empty
+              myelin group list --type share
               myelin group list --output json | jq -r '.groups[].groupId'
             """)
 
@@ -23,12 +24,15 @@ struct GroupList: ParsableCommand, NodeCommand {
     @Option(help: ArgumentHelp("Only in this state: Stable, Empty, PreparingRebalance …", valueName: "state"))
     var state: [String] = []
 
+    @Option(help: ArgumentHelp("Only of this type: classic, consumer or share.", valueName: "type"))
+    var type: [String] = []
+
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
 
     func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
         let wanted = patterns.map { NamePattern($0) }
-        let groups = try await node.client.groups(states: state).filter { group in
+        let groups = try await node.client.groups(states: state, types: type).filter { group in
             wanted.isEmpty || wanted.contains { $0.matches(group.groupID) }
         }
         try context.show(GroupListReport(groups: groups), as: outputOptions.output)

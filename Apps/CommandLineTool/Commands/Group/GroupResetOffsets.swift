@@ -13,7 +13,8 @@ struct GroupResetOffsets: ParsableCommand, NodeCommand {
         commandName: "reset-offsets", abstract: "Moves the committed offsets of a group that has no members.",
         discussion: """
             Shows for each partition where the group stands and where it would stand, and asks; without a terminal it needs \
-            --yes. Stop the consumers first: a group with members is refused.
+            --yes. Stop the consumers first: a group with members is refused. For a share group it moves the start \
+            offsets, and forgets the delivery counts of the records in flight.
 
             EXAMPLES:
               myelin group reset-offsets billing --to earliest --dry-run
