@@ -96,6 +96,7 @@ extension CompletionKind {
     static var applications: CompletionKind { .custom { _, _, _ in KnownNames.current.applications } }
     static var profiles: CompletionKind { .custom { _, _, _ in KnownNames.current.profiles } }
     static var settings: CompletionKind {
-        .list(Set([SettingsTable.topic, .broker, .group, .clientMetrics].flatMap { $0.definitions.map(\.name) }).sorted())
+        .list(
+            Set([SettingsTable.topic, .broker, .group, .clientMetrics].flatMap { $0.definitions.map(\.name) }).sorted())
     }
 }

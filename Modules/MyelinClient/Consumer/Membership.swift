@@ -151,7 +151,9 @@ struct Membership {
     /// - Returns: The coordinator's answer in the consumer protocol; nil in the classic one.
     /// - Throws: `.refused("REBALANCE_IN_PROGRESS")` and others after which it must join again.
     func heartbeat(through cluster: Cluster) async throws(ClientError) -> Joined? {
-        guard settings.groupProtocol == .classic else { return try await heartbeat(epoch: generation, through: cluster) }
+        guard settings.groupProtocol == .classic else {
+            return try await heartbeat(epoch: generation, through: cluster)
+        }
         var request = HeartbeatRequest()
         request.groupID = group
         request.generationID = generation

@@ -16,17 +16,31 @@ package struct GroupBody: APIBody {
         package var topic: String
         package var partition: Int32
         /// `committed` is absent until the first commit, `end` while the leader is down, and `lag` in both cases.
+        /// For a share group, `committed` is the offset below which all records are finished.
         package var committed, end, lag: Int64?
+        /// Only for a share group: the records that were delivered and are not finished.
+        package var inFlight: Int64?
 
-        package init(topic: String, partition: Int32, committed: Int64?, end: Int64?, lag: Int64?) {
+        package init(topic: String, partition: Int32, committed: Int64?, end: Int64?, lag: Int64?, inFlight: Int64?) {
+            self.inFlight = inFlight
             (self.topic, self.partition, self.committed, self.end, self.lag) = (topic, partition, committed, end, lag)
         }
+    }
+
+    package struct Setting: Codable, Sendable {
+        package var name, value: String
+
+        package init(name: String, value: String) { (self.name, self.value) = (name, value) }
     }
 
     package var name, environment: String
     package var tenant: String?
     /// Kafka's name for it: `Stable`, `Empty` …
     package var state: String
+    /// `classic`, `consumer` or `share`.
+    package var type: String
+    /// The settings that the group has for itself.
+    package var settings: [Setting]
     package var members: [Member]
     package var partitions: [Partition]
     /// The unread records, and the age of the oldest.
@@ -36,19 +50,24 @@ package struct GroupBody: APIBody {
     package var seenAt: Moment
 
     package init(
-        name: String, environment: String, tenant: String?, state: String, members: [Member], partitions: [Partition],
-        lag: Int64, lagMilliseconds: Int64, cause: String, explanation: String, seenAt: Moment
+        name: String, environment: String, tenant: String?, state: String, type: String, settings: [Setting],
+        members: [Member], partitions: [Partition], lag: Int64, lagMilliseconds: Int64, cause: String,
+        explanation: String, seenAt: Moment
     ) {
         (self.name, self.environment, self.tenant, self.state) = (name, environment, tenant, state)
+        (self.type, self.settings) = (type, settings)
         (self.members, self.partitions, self.lag, self.lagMilliseconds) = (members, partitions, lag, lagMilliseconds)
         (self.cause, self.explanation, self.seenAt) = (cause, explanation, seenAt)
     }
 
     package static let schemaName = "Group"
     package static let example = GroupBody(
-        name: "payments.billing", environment: "production", tenant: "payments", state: "Stable",
+        name: "payments.billing", environment: "production", tenant: "payments", state: "Stable", type: "share",
+        settings: [Setting(name: "share.delivery.count.limit", value: "3")],
         members: [Member(id: "billing-6f1c", clientId: "billing", host: "10.0.4.17")],
-        partitions: [Partition(topic: "payments.orders", partition: 0, committed: 1_200, end: 1_240, lag: 40)], lag: 40,
+        partitions: [
+            Partition(topic: "payments.orders", partition: 0, committed: 1_200, end: 1_240, lag: 40, inFlight: 12)
+        ], lag: 40,
         lagMilliseconds: 800, cause: "up to date", explanation: "It keeps up with the writers.", seenAt: .example)
 }
 

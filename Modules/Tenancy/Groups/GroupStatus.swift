@@ -6,10 +6,17 @@ package import Primitives
 ///
 /// - SeeAlso: docs/portal/groups.md
 package struct GroupStatus: Sendable {
+    /// Kafka's types of group: the classic protocol, the consumer protocol (KIP-848), and share groups (KIP-932).
+    package enum Kind: String, Sendable {
+        case classic, consumer, share
+    }
+
     package struct Member: Sendable {
         package var id, clientID, host: String
         /// The partitions that it reads, by topic.
         package var assignment: [String: [Int32]]
+        /// Whether it still speaks the classic protocol in a group of the consumer protocol.
+        package var isClassic = false
 
         package init(id: String, clientID: String, host: String, assignment: [String: [Int32]]) {
             (self.id, self.clientID, self.host, self.assignment) = (id, clientID, host, assignment)
@@ -27,6 +34,9 @@ package struct GroupStatus: Sendable {
     package let claimant: String
     /// Kafka's name for it: `Stable`, `Empty` …
     package var state: String
+    package var kind = Kind.classic
+    /// The settings that the group has for itself.
+    package var settings: [String: String] = [:]
     package var members: [Member]
     /// Sorted by name.
     package var topics: [TopicLag]
@@ -57,9 +67,10 @@ package struct GroupStatus: Sendable {
         advancedAloneAt = hasAdvanced ? seenAt : earlier.advancedAloneAt
     }
 
-    /// The group as the owners of some topics may see it: without its other topics, and without its members' addresses.
+    /// The group as the owners of some topics may see it: without its other topics, settings and members' addresses.
     package func limited(to names: Set<String>) -> GroupStatus {
         var status = self
+        status.settings = [:]
         status.topics = topics.filter { names.contains($0.name) }
         status.members = members.map { member in
             Member(id: "", clientID: "", host: "", assignment: member.assignment.filter { names.contains($0.key) })
@@ -70,6 +81,12 @@ package struct GroupStatus: Sendable {
     package var partitions: [PartitionLag] { topics.flatMap(\.partitions) }
     /// The unread records of the partitions whose lag is known.
     package var lag: Int64 { topics.reduce(0) { $0 + $1.lag } }
+    /// The records that a share group's members have been given and have not finished.
+    package var inFlightCount: Int64 { partitions.reduce(0) { $0 + ($1.inFlightCount ?? 0) } }
+    /// The topic that a share group has named for the records that it gives up.
+    package var deadLetterTopic: String? {
+        settings["errors.deadletterqueue.topic.name"].flatMap { $0.isEmpty || kind != .share ? nil : $0 }
+    }
     /// The age of the oldest unread record; 0 if there is none.
     package var lagMilliseconds: Int64 { topics.map(\.lagMilliseconds).max() ?? 0 }
 

@@ -26,7 +26,8 @@ package enum LagCause: Hashable, Sendable {
         let isCommittingAlone = group.advancedAloneAt.map {
             group.seenAt.rawValue - $0.rawValue < GroupStatus.movingMilliseconds
         }
-        if ["PreparingRebalance", "CompletingRebalance", "Assigning", "Reconciling"].contains(group.state) {
+        // In the other types of group, members go on reading while partitions move.
+        if ["PreparingRebalance", "CompletingRebalance"].contains(group.state) {
             self = .rebalancing
         } else if group.lag == 0 {
             let partitions = group.partitions
@@ -40,6 +41,8 @@ package enum LagCause: Hashable, Sendable {
     }
 
     private static func ofRunning(_ group: GroupStatus) -> LagCause {
+        let isMoving = ["Assigning", "Reconciling"].contains(group.state)
+        if isMoving, group.lagMilliseconds >= toleranceMilliseconds { return .rebalancing }
         for topic in group.topics {
             let stuck = topic.partitions.first {
                 $0.waitMilliseconds(at: group.seenAt) >= GroupStatus.movingMilliseconds
@@ -54,6 +57,8 @@ package enum LagCause: Hashable, Sendable {
 
     /// The partition with four fifths of the lag, if it gets over twice the records of the topic's others on average.
     private static func hotPartition(of group: GroupStatus) -> LagCause? {
+        // All members of a share group can work on one partition.
+        guard group.kind != .share else { return nil }
         let threshold = group.lag - group.lag / 5
         for topic in group.topics where topic.partitions.count > 1 {
             guard let worst = topic.partitions.first(where: { $0.lag ?? 0 >= threshold }) else { continue }
@@ -113,6 +118,23 @@ package enum LagCause: Hashable, Sendable {
 
 extension GroupStatus {
     package var cause: LagCause { LagCause(of: self) }
+
+    /// The cause of the lag, and what helps in this type of group.
+    package var explanation: String {
+        switch (kind, cause) {
+        case (.share, .unknown): "Its lag is not known: it has not read anything yet, or a partition has no leader."
+        case (.share, .stuck(let topic, let partition)):
+            "It is stuck: its consumers run, but do not finish the oldest record in partition \(partition) of "
+                + "\(topic). They may keep releasing it or renewing its lock."
+        case (.share, .slowerThanWriters(let read, let written)):
+            "It is slower than the writers: it finishes \(Int((100 * read / written).rounded(.down))) of every 100 "
+                + "records that arrive. Add consumers: a share group can have more of them than partitions."
+        case (.consumer, .rebalancing):
+            "Partitions are moving between its members, and wait meanwhile. If this lasts, look for a member that "
+                + "does not give up its partitions because it takes long for a batch."
+        default: cause.sentence
+        }
+    }
 
     /// Records a second over the last minutes; nil until the portal has watched long enough.
     package var rates: (read: Double, written: Double)? {

@@ -19,7 +19,7 @@ extension Draft {
     /// - Parameter path: The group's page.
     package mutating func tellStall(of group: GroupStatus, path: String) throws {
         guard let tenant = try tenant(ofGroup: group.name, in: group.environment) else { return }
-        let text = "Consumer group '\(group.name)' has not moved for over five minutes. \(group.cause.sentence)"
+        let text = "Consumer group '\(group.name)' has not moved for over five minutes. \(group.explanation)"
         try raise(
             Notice(
                 .groupStalled, key: stallKey(group.name, in: group.environment), to: .team(tenant), about: group.name,

@@ -48,7 +48,7 @@ package struct PartitionLag: Sendable {
     private static let memorySeconds: Float = 300
 
     package var index: Int32
-    /// Nil while the group has committed nothing here.
+    /// Nil while the group has committed nothing here. For a share group, its start offset.
     package var committed: Int64?
     /// The first offset that can be read.
     package var start: Int64 = 0
@@ -56,6 +56,8 @@ package struct PartitionLag: Sendable {
     package var end: Int64?
     /// The unread records, and the age of the oldest; nil without a commit or an answer.
     package var lag, lagMilliseconds: Int64?
+    /// For a share group, the records that were delivered and are not finished.
+    package var inFlightCount: Int64?
 
     /// When the group last committed here or had nothing to read. Unless `hasMoved`, when the portal first saw it.
     private var movedAt = Timestamp(0)

@@ -103,7 +103,8 @@ extension Admin.GroupMember {
     fileprivate var document: JSONValue {
         [
             "memberId": .string(memberID), "groupInstanceId": .string(groupInstanceID), "clientId": .string(clientID),
-            "clientHost": .string(clientHost), "assignment": assignment.document, "epoch": .optional(epoch.map(Int64.init)),
+            "clientHost": .string(clientHost), "assignment": assignment.document,
+            "epoch": .optional(epoch.map(Int64.init)),
             "targetAssignment": epoch == nil ? .null : targetAssignment.document,
             "isClassic": .boolean(isClassic || epoch == nil), "subscribedTopics": .strings(subscribedTopics),
             "subscribedPattern": .string(subscribedPattern),

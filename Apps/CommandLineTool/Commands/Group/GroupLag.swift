@@ -87,7 +87,8 @@ struct GroupLagReport: Report {
             ]
             let readers =
                 isShare
-                ? [Cell(shown(records: partition.inFlightCount))] : [Cell(partition.clientID), Cell(partition.clientHost)]
+                ? [Cell(shown(records: partition.inFlightCount))]
+                : [Cell(partition.clientID), Cell(partition.clientHost)]
             table.add(cells + readers)
         }
         let total: [Cell] = [

@@ -138,9 +138,11 @@ extension GroupEvidence {
         var lags: [Int64?] = []
         for partition in lag.partitions {
             guard let committed = partition.committedOffset else { continue }
+            // A share group's lag leaves out finished records beyond its start, so it does not locate the first unread.
+            let unreadCount = partition.inFlightCount == nil ? partition.recordLag : nil
             positions[partition.partition] = GroupPosition(
                 committed: committed,
-                firstUnread: partition.recordLag.map { partition.highWatermark - $0 } ?? committed,
+                firstUnread: unreadCount.map { partition.highWatermark - $0 } ?? committed,
                 isAssigned: !partition.memberID.isEmpty)
             lags.append(partition.timeLagMilliseconds)
         }

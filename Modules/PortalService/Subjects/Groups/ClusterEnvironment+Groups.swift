@@ -81,16 +81,20 @@ extension ClusterEnvironment {
 extension GroupStatus {
     fileprivate init(_ group: Admin.GroupDescription, _ lag: Admin.GroupLag, in environment: String, at now: Timestamp)
     {
-        let members = group.members.map { member in
+        let members = group.members.map { member -> Member in
             let assignment = member.assignment.map { ($0.topic, $0.partitions.map(\.rawValue)) }
-            return Member(
+            var seen = Member(
                 id: member.memberID, clientID: member.clientID, host: String(member.clientHost.trimmingPrefix("/")),
                 assignment: Dictionary(assignment, uniquingKeysWith: +))
+            seen.isClassic = member.isClassic
+            return seen
         }
         let topics = Dictionary(grouping: lag.partitions, by: \.topic).map { TopicLag($0, $1.map(PartitionLag.init)) }
         self.init(
             group.groupID, in: environment, state: group.state, members: members,
             topics: topics.sorted { $0.name < $1.name }, at: now)
+        kind = Kind(rawValue: group.groupType) ?? .classic
+        for config in group.configs { settings[config.name] = config.value }
     }
 }
 
@@ -100,6 +104,6 @@ extension PartitionLag {
             lag.partition.rawValue, committed: lag.committedOffset?.rawValue,
             end: lag.error == nil ? lag.highWatermark.rawValue : nil, lag: lag.recordLag,
             lagMilliseconds: lag.timeLagMilliseconds)
-        start = lag.logStartOffset.rawValue
+        (start, inFlightCount) = (lag.logStartOffset.rawValue, lag.inFlightCount)
     }
 }

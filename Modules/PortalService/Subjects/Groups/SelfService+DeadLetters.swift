@@ -55,7 +55,7 @@ extension SelfService {
         return (letters, found.next)
     }
 
-    /// The topics of a tenant that hold dead letters, judged by their names and by the settings of its other topics.
+    /// The topics of a tenant that hold dead letters, judged by their names and by the settings of its topics.
     package func deadLetterTopics(
         ofTenant tenant: String, in environment: String, for account: Account
     ) async throws -> [String] {
@@ -64,7 +64,10 @@ extension SelfService {
             let topics = try rows.page(OwnedTopic.self, where: ("tenant", tenant), atMost: 500)
                 .filter { $0.environment == environment }
             let named = Set(topics.compactMap { $0.settings[SchemaValidation.deadLetterSetting] })
-            return topics.map(\.name).filter { named.contains($0) || DeadLetter.isUsualName($0) }
+            return topics.filter { topic in
+                named.contains(topic.name) || DeadLetter.isUsualName(topic.name)
+                    || topic.settings["errors.deadletterqueue.group.enable"]?.lowercased() == "true"
+            }.map(\.name)
         }
     }
 }

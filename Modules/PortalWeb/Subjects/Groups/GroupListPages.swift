@@ -83,7 +83,8 @@ extension PortalPages {
         let reads = namesTopics && !topics.isEmpty ? "reads \(topics.prefix(2).joined(separator: ", "))\(others)" : nil
         return [
             .init(group.name, note: reads, href: href(.group(group.name), in: group.environment)),
-            .init("", tags: [group.tag]), .init(group.behind ?? "–", isWarning: cause.needsAttention),
+            .init("", tags: [group.tag] + (group.kind == .share ? [Tag("share group")] : [])),
+            .init(group.behind ?? "–", isWarning: cause.needsAttention),
             .init(cause == .unknown ? "–" : Words.grouped(group.lag)), .init("\(group.members.count)"),
         ]
     }

@@ -11,14 +11,16 @@ extension PortalPages {
     @Sendable private func showGroup(_ visit: Visit) async throws -> PageAnswer {
         let seen = try await service.group(try visit.groupName(), in: visit.environment, for: visit.account)
         let (group, environment) = (seen.status, seen.status.environment)
-        let owner = seen.tenant.map { "A consumer group of team \($0)." } ?? "A consumer group of no team."
+        let noun = group.kind == .share ? "share group" : "consumer group"
+        var owner = "A \(noun) of \(seen.tenant.map { "team \($0)" } ?? "no team")."
+        if group.kind == .share { owner += " Its members take single records, as from a queue." }
         var head = PageHead(
             heading: group.name, tags: tags(in: environment).map { Tag($0) },
             intro: seen.role == nil ? "\(owner) You see only its lag in the topics of your teams." : owner)
         if seen.mayEdit { head.mainAction = PageLink("Replay", href(.replay(of: group.name), in: environment)) }
         let present = Stack([
-            Self.staleWarning([group]), Callout(group.cause.sentence, group.tone), Tiles(group.facts),
-            group.uncommittedNote,
+            Self.staleWarning([group]), Callout(group.explanation, group.tone), Tiles(group.facts),
+            group.uncommittedNote, group.migrationNote,
         ])
         let letters = try await deadLetterPanel(of: seen.tenant ?? "", about: [], in: environment, visit)
         let details = Stack([partitionsPanel(of: group), seen.role == nil ? nil : group.membersPanel])
@@ -28,7 +30,8 @@ extension PortalPages {
             visit.values.filled("moved") != nil && group.members.isEmpty ? moved : nil,
             Refreshing(id: "lag", from: path, everySeconds: 10, present), historyPanel(of: group, visit),
             Refreshing(id: "partitions", from: path, everySeconds: 10, details),
-            letters, seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
+            seen.role == nil ? nil : settingsPanel(of: group), letters,
+            seen.mayEdit && group.members.isEmpty ? deletion(of: group, visit) : nil,
         ]
         return .page(PageView(head, at: .groups, parts))
     }
@@ -64,35 +67,59 @@ extension PortalPages {
     }
 
     private func partitionsPanel(of group: GroupStatus) -> Panel {
-        var readers: [String: String] = [:]
+        let isShare = group.kind == .share
+        var readers: [String: [String]] = [:]
         for member in group.members {
             for (topic, indices) in member.assignment {
                 for index in indices {
-                    readers["\(topic)/\(index)"] = member.clientID.isEmpty ? "a member" : member.clientID
+                    readers["\(topic)/\(index)", default: []].append(
+                        member.clientID.isEmpty ? "a member" : member.clientID)
                 }
             }
         }
         let partitions = group.topics.flatMap { topic in topic.partitions.map { (topic: topic.name, lag: $0) } }
         let rows = partitions.sorted { $0.lag.lag ?? 0 > $1.lag.lag ?? 0 }.map { topic, lag -> [TableView.Cell] in
             let age = lag.lagMilliseconds ?? 0
-            let reader = readers["\(topic)/\(lag.index)"].map { "read by \($0)" }
-            return [
+            let reader = readers["\(topic)/\(lag.index)"].map {
+                "read by \($0.count == 1 ? $0[0] : "\($0.count) members")"
+            }
+            var cells: [TableView.Cell] = [
                 .init(topic, note: reader, href: href(.consumers(of: topic), in: group.environment)),
                 .init("\(lag.index)"),
                 .init(lag.lag.map(Words.grouped) ?? "–"),
                 .init(age < 1_000 ? "–" : Words.duration(milliseconds: age), isWarning: age >= 60_000),
                 .init(lag.committed.map { "\($0)" } ?? "nothing"), .init(lag.end.map { "\($0)" } ?? "no leader"),
             ]
+            if isShare { cells.insert(.init(lag.inFlightCount.map(Words.grouped) ?? "–"), at: 3) }
+            return cells
         }
+        let figures = isShare ? ["In flight", "Behind", "Finished below"] : ["Behind", "Committed"]
         return Panel(
             title: "Partitions", text: rows.isEmpty ? "It reads no topic." : nil,
-            table: TableView(["Topic", "Partition", "Lag", "Behind", "Committed", "End"], rows: rows))
+            table: TableView(["Topic", "Partition", "Lag"] + figures + ["End"], rows: rows))
+    }
+
+    /// Nil for a classic group, whose clients hold all its settings.
+    private func settingsPanel(of group: GroupStatus) -> Panel? {
+        guard group.kind != .classic else { return nil }
+        let rows = group.settings.sorted { $0.key < $1.key }.map { name, value -> [TableView.Cell] in
+            let topic = value == group.deadLetterTopic ? href(.topic(value), in: group.environment) : nil
+            return [.init(name), .init(value, href: topic)]
+        }
+        let others = rows.isEmpty ? "It has the cluster’s defaults." : "All others have the cluster’s defaults."
+        let skips = group.kind == .share && group.deadLetterTopic == nil
+        let letters = skips ? " Without a dead-letter topic, it skips the records that it rejects or gives up." : ""
+        return Panel(
+            title: "Settings",
+            text: "\(others)\(letters) An application of the team can change them with its key, through Kafka’s "
+                + "admin client.", table: TableView(columns: [.text("Setting"), .text("Value")], rows: rows))
     }
 
     private func deletion(of group: GroupStatus, _ visit: Visit) -> ActionView {
         ActionView(
             csrf: visit.session.csrfToken, does: "Delete the group",
-            consequence: "Its offsets are gone. A consumer that comes back begins where its auto.offset.reset says.",
+            consequence: "Its offsets are gone. A consumer that comes back begins where "
+                + "\(group.kind == .share ? "the group’s share." : "its ")auto.offset.reset says.",
             button: "Delete \(group.name)", href: href(.deleteGroup(group.name), in: group.environment), isDanger: true,
             fields: [.confirmation(of: group.name)])
     }
@@ -104,6 +131,7 @@ extension GroupStatus {
             let tenths = Int64((value * 10).rounded())
             return tenths < 100 && tenths % 10 != 0 ? "\(tenths / 10).\(tenths % 10)" : Words.grouped((tenths + 5) / 10)
         }
+        let inFlight = kind == .share ? ", \(Words.grouped(inFlightCount)) in flight" : ""
         var age = behind == nil ? "no record waits long" : "since the oldest of them came"
         if case .catchingUp(let seconds) = cause {
             age = "caught up in about \(Words.duration(milliseconds: seconds * 1_000))"
@@ -111,13 +139,21 @@ extension GroupStatus {
         return [
             Fact(
                 fact: "Lag", figure: cause == .unknown ? "–" : Words.grouped(lag),
-                meaning: lag == 1 ? "record waits" : "records wait"),
+                meaning: (lag == 1 ? "record waits" : "records wait") + inFlight),
             Fact(fact: "Behind", figure: behind ?? "–", meaning: age, isWarning: cause.needsAttention),
             Fact(
                 fact: "Reads a second", figure: rates.map { rate($0.read) } ?? "–",
                 meaning: rates.map { "while \(rate($0.written)) arrive" } ?? "not measured yet"),
             Fact(fact: "Members", figure: "\(members.count)", meaning: "its state is \(state)"),
         ]
+    }
+
+    fileprivate var migrationNote: Callout? {
+        let count = members.count(where: \.isClassic)
+        guard count > 0 else { return nil }
+        return Callout(
+            "It is moving to the consumer protocol: \(count) of \(members.count) members still "
+                + "\(count == 1 ? "uses" : "use") the classic one.", .neutral)
     }
 
     fileprivate var uncommittedNote: Callout? {
@@ -139,7 +175,9 @@ extension GroupStatus {
                 .init(reads.isEmpty ? "none" : reads.joined(separator: "; ")),
             ]
         }
+        let text =
+            kind == .consumer ? "They use the consumer protocol, in which the broker assigns the partitions." : nil
         return TableView(columns: [.text("Client"), .text("Host"), .text("Partitions")], rows: rows)
-            .map { Panel(title: "Members", table: $0) }
+            .map { Panel(title: "Members", text: text, table: $0) }
     }
 }

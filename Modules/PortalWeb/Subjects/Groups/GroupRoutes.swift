@@ -94,13 +94,17 @@ extension GroupBody {
         let (status, cause) = (group.status, group.status.cause)
         let partitions = status.topics.flatMap { topic in
             topic.partitions.map {
-                Partition(topic: topic.name, partition: $0.index, committed: $0.committed, end: $0.end, lag: $0.lag)
+                Partition(
+                    topic: topic.name, partition: $0.index, committed: $0.committed, end: $0.end, lag: $0.lag,
+                    inFlight: $0.inFlightCount)
             }
         }
         self.init(
             name: status.name, environment: status.environment, tenant: group.tenant, state: status.state,
+            type: status.kind.rawValue,
+            settings: status.settings.sorted { $0.key < $1.key }.map { Setting(name: $0.key, value: $0.value) },
             members: status.members.map { Member(id: $0.id, clientId: $0.clientID, host: $0.host) },
             partitions: partitions, lag: status.lag, lagMilliseconds: status.lagMilliseconds, cause: cause.label,
-            explanation: cause.sentence, seenAt: Moment(status.seenAt))
+            explanation: status.explanation, seenAt: Moment(status.seenAt))
     }
 }
