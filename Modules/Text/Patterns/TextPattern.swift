@@ -93,6 +93,14 @@ package struct TextPattern: Sendable {
     /// The size of the compiled pattern; 0 for one that cannot be matched in linear time.
     package var stepCount: Int { programs.reduce(0) { $0 + $1.steps.count } }
 
+    /// The most steps that a linear match takes for one character of a text.
+    package var costPerCharacter: Int {
+        programs.flatMap(\.steps).reduce(0) { sum, step in
+            guard case .character(let characters) = step else { return sum + 1 }
+            return sum + 1 + characters.cost
+        }
+    }
+
     /// False for a pattern with syntax of another dialect, such as `(?x)` or `\p{Greek}`.
     package var isSupported: Bool { !programs.isEmpty || tree != nil }
 
