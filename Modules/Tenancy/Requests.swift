@@ -9,7 +9,10 @@ public struct TopicAccess: ProvisionedRow {
     public enum Operation: String, Codable, CaseIterable, Sendable { case read, write }
 
     public var environment: String
+    /// Empty in a request for a product, which leads to a grant for each of the product's topics.
     public var topic: String
+    /// The product that the application has asked for; nil if it has asked for the topic by itself.
+    public var product: String?
     /// The grant ends with this topic. Nil until the portal has seen the topic in its cluster.
     public var topicID: TopicID?
     /// The application's user name: `tenant.name`.
@@ -22,14 +25,16 @@ public struct TopicAccess: ProvisionedRow {
     public var state = ProvisioningState.requested
     public var trouble: ProvisioningTrouble?
 
-    public var id: String { Self.id(environment, topic, application, operation) }
+    /// An application has a grant for each way by which it may read a topic, so that each can end by itself.
+    public var id: String {
+        "\(environment)/\(topic)/\(application)/\(operation.rawValue)" + (product.map { "/\($0)" } ?? "")
+    }
+
+    /// The name of what was asked for.
+    public var target: String { product ?? topic }
 
     fileprivate func outlasts(_ other: TopicAccess) -> Bool {
         expiresAt?.rawValue ?? .max > other.expiresAt?.rawValue ?? .max
-    }
-
-    static func id(_ environment: String, _ topic: String, _ application: String, _ operation: Operation) -> String {
-        "\(environment)/\(topic)/\(application)/\(operation.rawValue)"
     }
 }
 
@@ -48,7 +53,7 @@ public struct ApprovalRequest: Row {
     public var id: String
     public var subject: Subject
     /// Copies of the requested access's members, for the indexes. Nil if the request is for a topic.
-    public var topic, application: String?
+    public var topic, product, application: String?
     /// The tenant of the person who asks.
     public var tenant: String
     /// The tenant whose administrators decide; empty if the platform's administrators do.
@@ -84,23 +89,35 @@ extension Draft {
             throw TenancyRefusal.conflict("the application or the topic is being deleted")
         }
         try requireNoRetirement(of: owned)
-        if let expiresAt, expiresAt <= now {
-            throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "")
-        }
         let access = TopicAccess(
             environment: environment, topic: topic, topicID: owned.topicID, application: application.user,
             operation: operation, request: id,
             expiresAt: expiresAt)
-        if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing, !access.outlasts(earlier) {
-            throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(topic)")
-        }
         let asked = try openRequests(in: AccessScope(environment: environment, user: application.user, topic: topic))
-        if let open = asked.first(where: { $0.access?.operation == operation }) {
-            throw TenancyRefusal.alreadyExists("open request", name: open.id)
+        return try open(
+            access, of: application, decidedBy: owned.tenant, extending: try find(TopicAccess.self, access.id),
+            beside: asked.first { $0.access?.operation == operation }, purpose: purpose, by: account)
+    }
+
+    /// Stores the request for an access to a topic or a product.
+    ///
+    /// - Parameters:
+    ///   - earlier: The same access, if it is granted.
+    ///   - waiting: An open request for the same access.
+    mutating func open(
+        _ access: TopicAccess, of application: ClientApplication, decidedBy decider: String,
+        extending earlier: TopicAccess?, beside waiting: ApprovalRequest?, purpose: String, by account: Account
+    ) throws -> ApprovalRequest {
+        if let end = access.expiresAt, end <= now {
+            throw TenancyRefusal.invalid(field: "expires", "is in the past", validValue: "")
         }
+        if let earlier, earlier.state != .removing, !access.outlasts(earlier) {
+            throw TenancyRefusal.alreadyExists("access", name: "\(application.user) to \(access.target)")
+        }
+        if let waiting { throw TenancyRefusal.alreadyExists("open request", name: waiting.id) }
         var request = ApprovalRequest(
-            id: id, subject: .access(access), topic: topic, application: application.user, tenant: application.tenant,
-            decider: owned.tenant,
+            id: access.request, subject: .access(access), topic: access.topic, product: access.product,
+            application: application.user, tenant: application.tenant, decider: decider,
             purpose: try text(purpose, "purpose", countMax: 1_000, example: "Reports of the day's sales"),
             createdBy: account.email, createdAt: now)
         put(request)
@@ -175,6 +192,10 @@ extension Draft {
             guard access.expiresAt.map({ $0 > now }) ?? true else {
                 throw TenancyRefusal.conflict("the access would have ended already: ask for it anew")
             }
+            if let product = access.product {
+                try grant(product: product, for: request, by: account)
+                break
+            }
             // An earlier release left requests open whose topic was deleted outside the portal.
             guard let topic = try find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic)),
                 request.concerns(topic)
@@ -199,13 +220,19 @@ extension Draft {
         var access = access
         if let earlier = try find(TopicAccess.self, access.id), earlier.state != .removing {
             access.state = earlier.state
-            if var replaced = try find(ApprovalRequest.self, earlier.request), replaced.state == .approved {
-                (replaced.state, replaced.decidedBy, replaced.decidedAt) = (.expired, account.email, now)
-                replaced.reason = "request \(access.request) has extended the access"
-                put(replaced)
+            if let replaced = try find(ApprovalRequest.self, earlier.request), replaced.state == .approved {
+                supersede(replaced, by: access.request, account)
             }
         }
         put(access)
+    }
+
+    /// Ends a request whose grants a later one takes over.
+    mutating func supersede(_ request: ApprovalRequest, by later: String, _ account: Account) {
+        var request = request
+        (request.state, request.decidedBy, request.decidedAt) = (.expired, account.email, now)
+        request.reason = "request \(later) has extended the access"
+        put(request)
     }
 
     private func requireNoRetirement(of topic: OwnedTopic) throws {
@@ -217,7 +244,7 @@ extension Draft {
     mutating func end(
         _ request: inout ApprovalRequest, _ state: ApprovalRequest.State, by account: Account?, reason: String?
     ) throws {
-        if let asked = request.access, var access = try find(TopicAccess.self, asked.id), access.request == request.id {
+        for var access in try grants(of: request) {
             access.ask(for: .removing)
             put(access)
         }

@@ -7,11 +7,12 @@ extension Draft {
     mutating func endAccess(to topic: OwnedTopic, because reason: String, by account: Account?) throws {
         let scope = AccessScope(environment: topic.environment, topic: topic.name)
         for var request in try liveRequests(in: scope) { try end(&request, .revoked, by: account, reason: reason) }
+        try updateProducts(of: topic)
     }
 
     mutating func endAccess(of application: ClientApplication, by account: Account) throws {
         let scope = AccessScope(environment: application.environment, user: application.user)
-        for var request in try liveRequests(in: scope) {
+        for var request in try liveRequests(in: scope) + productRequests(of: application) {
             try end(&request, .revoked, by: account, reason: "the application was deleted")
         }
         if let repair = try find(AccessRepair.self, application.id) { delete(repair) }
@@ -38,12 +39,20 @@ extension Draft {
                 put(grant)
             }
         }
+        try updateProducts(of: topic)
     }
 
-    /// The requests for access that are open or granted, as this draft has left them.
+    /// The requests for single topics that are open or granted, as this draft has left them.
     private func liveRequests(in scope: AccessScope) throws -> [ApprovalRequest] {
         try (grants(in: scope).map(\.request) + openRequests(in: scope).map(\.id))
-            .compactMap { try find(ApprovalRequest.self, $0) }.filter(\.isLive)
+            .compactMap { try find(ApprovalRequest.self, $0) }.filter { $0.isLive && $0.product == nil }
+    }
+
+    /// An application's requests for products that are open or granted. One for an empty product has no grant.
+    private func productRequests(of application: ClientApplication) throws -> [ApprovalRequest] {
+        try ["open", "approved"].flatMap {
+            try all(ApprovalRequest.self, matching: ["application": application.user, "state": $0], atMost: .max)
+        }.filter { $0.product != nil && $0.access?.environment == application.environment }
     }
 }
 

@@ -6,9 +6,7 @@ extension Rows {
         let found =
             switch (scope.user, scope.topic) {
             case (let user?, let topic?):
-                try TopicAccess.Operation.allCases.compactMap {
-                    try find(TopicAccess.self, TopicAccess.id(scope.environment, topic, user, $0))
-                }
+                try all(TopicAccess.self, matching: ["topic": topic, "application": user], atMost: .max)
             case (let user?, nil): try all(TopicAccess.self, where: "application", is: user)
             case (nil, let topic?): try all(TopicAccess.self, where: "topic", is: topic)
             case (nil, nil): try all(TopicAccess.self, where: "environment", is: scope.environment)

@@ -23,6 +23,8 @@ public struct ClientApplication: ProvisionedRow {
     var keyedBy, olderKeyBy: String?
     /// nil for a plain client, and in rows that were written before applications could say what they are.
     var declaredProgram: Program?
+    /// The pattern from which the application was made, and the name that the team gave its project; else nil.
+    public internal(set) var pattern, project: String?
 
     public var program: Program {
         get { declaredProgram ?? .client }

@@ -28,10 +28,10 @@ extension Draft {
 }
 
 extension ApprovalRequest {
-    /// The topic that the request is for.
+    /// The topic or the product that the request is for.
     public var topicName: String {
         switch subject {
-        case .access(let access): access.topic
+        case .access(let access): access.target
         case .topic(let topic, _): topic.name
         }
     }
@@ -40,7 +40,7 @@ extension ApprovalRequest {
 
     fileprivate var wish: String {
         guard let access else { return "the topic \(topicName) as an exception to the policies" }
-        return "\(access.application) to \(access.operation.rawValue) \(topicName)"
+        return "\(access.application) to \(access.operation.rawValue) \(product == nil ? "" : "the product ")\(topicName)"
     }
 
     fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String) -> Notice {

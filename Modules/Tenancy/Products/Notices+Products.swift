@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import OrderedCollections
+internal import Primitives
+internal import Text
+
+extension NoticeType {
+    public static let productWeakened = Self(rawValue: "product.weakened")
+    public static let productChanged = Self(rawValue: "product.changed")
+    public static let productDeprecated = Self(rawValue: "product.deprecated")
+}
+
+extension Draft {
+    /// With ten webhooks each, the notices for this many tenants still fit into one change.
+    private static var toldTenantCountMax: Int { 20 }
+
+    /// Tells each team that has yet to leave a deprecated product, and takes the notice from those that have left.
+    ///
+    /// - Returns: Whether all are told. If not, the caller repeats it in another change.
+    public mutating func tell(_ readers: [ProductReader], ofDeprecated seen: Product) throws -> Bool {
+        guard try find(Product.self, seen.id) == seen, seen.state == .deprecated, let end = seen.endsAt else {
+            return true
+        }
+        let staying = Dictionary(grouping: readers.filter { $0.move(at: now) != .moved }, by: \.tenant)
+        for notice in try all(Notice.self, where: "key", is: seen.deprecationKey) {
+            if notice.audience.tenant.flatMap({ staying[$0] }) == nil { delete(notice) }
+        }
+        let day = "\(CivilTime(secondsSince1970: end.rawValue / 1_000))".prefix(10)
+        let advice = try successor(of: seen).map { "Move to \($0.name)." } ?? "It has no successor."
+        var toldCount = 0
+        for (tenant, readers) in staying.sorted(by: { $0.key < $1.key }) {
+            let applications = readers.map(\.application).listed(atMost: 10)
+            let text = "\(seen.name) is deprecated, and ends on \(day). \(advice) This concerns \(applications)."
+            var notice = seen.notice(.productDeprecated, key: seen.deprecationKey, to: .team(tenant), text)
+            notice.occurrence = "\(seen.name)-deprecated-\((seen.deprecatedAt ?? end).rawValue)"
+            let changeCount = changes.count
+            try raise(notice)
+            if changes.count > changeCount { toldCount += 1 }
+            if toldCount == Self.toldTenantCountMax { return false }
+        }
+        return true
+    }
+
+    /// Raises or ends the condition that a published product has lost factors.
+    mutating func tellOwner(of product: Product, lacking gaps: [FactorGap]) throws {
+        let audience = try audience(ofOwnerOf: product)
+        for notice in try all(Notice.self, where: "key", is: product.weakeningKey) {
+            if gaps.isEmpty || notice.audience != audience { delete(notice) }
+        }
+        guard !gaps.isEmpty else { return }
+        let lost = Factor.allCases.filter { !gaps.holding.contains($0) }.map(\.rawValue)
+        let reasons = gaps.map(\.text).joined(separator: " ")
+        let text = "\(product.name) is no longer \(lost.listed(atMost: .max)). \(reasons)"
+        var notice = product.notice(.productWeakened, key: product.weakeningKey, to: audience, text)
+        // The loss of a further factor is delivered again.
+        let earlier = try first(Notice.self, matching: ["key": product.weakeningKey])?.occurrence
+        let isKnown = lost.allSatisfy { earlier?.split(separator: "/").contains($0[...]) == true }
+        notice.occurrence = isKnown ? earlier : ([product.name, "\(now.rawValue)"] + lost).joined(separator: "/")
+        try raise(notice)
+    }
+
+    mutating func tellOwner(of product: Product, lost topics: [String]) throws {
+        guard product.isOffered else { return }
+        let text = "\(product.lossText(topics)) It was deleted or given to another team."
+        try announce(
+            product.notice(.productChanged, key: product.changeKey, to: try audience(ofOwnerOf: product), text))
+    }
+
+    /// Tells the teams that had one of these topics through the product.
+    mutating func tellReaders(of product: Product, lost topics: [String]) throws {
+        guard !topics.isEmpty else { return }
+        let approved = try liveRequests(for: product).filter { $0.state == .approved }
+        let text = "\(product.lossText(topics)) Access to the product no longer covers it."
+        for tenant in Set(approved.map(\.tenant)).sorted() {
+            try announce(product.notice(.productChanged, key: product.changeKey, to: .team(tenant), text))
+        }
+    }
+
+    /// Tells the teams that know of a deprecation that it was taken back.
+    mutating func tellReaders(ofContinued product: Product) throws {
+        let told = try all(Notice.self, where: "key", is: product.deprecationKey).filter(hasItsAudience)
+        try endNotices(product.deprecationKey)
+        let text = "\(product.name) is no longer deprecated."
+        for audience in told.map(\.audience) {
+            try announce(product.notice(.productChanged, key: product.changeKey, to: audience, text))
+        }
+    }
+
+    mutating func endConditions(of product: Product) throws {
+        try endNotices(product.weakeningKey)
+        try endNotices(product.deprecationKey)
+    }
+
+    /// The tenant's administrators stand in for an owner who has left.
+    private func audience(ofOwnerOf product: Product) throws -> Audience {
+        try owner(of: product).map { .account($0.email) } ?? .admins(of: product.tenant)
+    }
+}
+
+extension Product {
+    fileprivate var weakeningKey: String { "product/\(name)/factors" }
+    fileprivate var deprecationKey: String { "product/\(name)/deprecation" }
+    fileprivate var changeKey: String { "product/\(name)/change" }
+
+    fileprivate func lossText(_ topics: [String]) -> String { "\(name) no longer has \(topics.listed(atMost: 10))." }
+
+    fileprivate func notice(_ type: NoticeType, key: String, to audience: Audience, _ text: String) -> Notice {
+        Notice(type, key: key, to: audience, about: name, text: text, path: path)
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+// One request stands for a whole product. Its grants, one for each topic, follow from the request and the product.
+extension Draft {
+    /// Asks that an application may read all topics of a product, now and later. See `requestAccess(id:to:for:_:…)`.
+    public mutating func requestAccess(
+        id: String, toProduct name: String, for application: String, purpose: String, expiresAt: Timestamp?,
+        by account: Account
+    ) throws -> ApprovalRequest {
+        let product = try product(name, for: account)
+        let application = try self.application(application, in: product.environment, for: account, as: .developer)
+        guard product.tenant != application.tenant else {
+            throw TenancyRefusal.conflict(
+                "application '\(application.user)' may read '\(name)' already: both are of tenant '\(product.tenant)'")
+        }
+        guard application.state != .removing else { throw TenancyRefusal.conflict("the application is being deleted") }
+        let access = TopicAccess(
+            environment: product.environment, topic: "", product: name, application: application.user,
+            operation: .read, request: id, expiresAt: expiresAt)
+        let granted = try request(like: access, .approved)?.access
+        // A reader of a deprecated product may still extend its access, to have time for the move.
+        guard product.state == .published || product.state == .deprecated && granted != nil else {
+            let advice = try successor(of: product).map { ": ask for '\($0.name)'" } ?? ""
+            throw TenancyRefusal.conflict(
+                "product '\(name)' is \(product.state == .draft ? "not published" : product.state.rawValue)\(advice)")
+        }
+        return try open(
+            access, of: application, decidedBy: product.tenant, extending: granted,
+            beside: try request(like: access, .open), purpose: purpose, by: account)
+    }
+
+    /// Gives each reader of a product a grant for each of its topics, and for no other.
+    public mutating func alignGrants(of product: Product) throws {
+        let topics = try topics(of: product)
+        for var request in try liveRequests(for: product) where request.state == .approved {
+            // Without a topic there is no grant whose expiry would end the request.
+            if let end = request.access?.expiresAt, end <= now {
+                try self.end(&request, .expired, by: nil, reason: nil)
+            } else {
+                try alignGrants(of: request, with: topics)
+            }
+        }
+    }
+
+    /// Grants a product. If that extends an earlier access, the application keeps its rights without a gap.
+    mutating func grant(product name: String, for request: ApprovalRequest, by account: Account) throws {
+        guard let access = request.access, let product = try find(Product.self, name), product.isOffered else {
+            throw TenancyRefusal.conflict("product '\(name)' was retired since the request was made")
+        }
+        if let earlier = try self.request(like: access, .approved) { supersede(earlier, by: request.id, account) }
+        try alignGrants(of: request, with: try topics(of: product))
+    }
+
+    /// Takes a topic out of its products if their tenant no longer has it. Call it after the topic's row has changed.
+    mutating func updateProducts(of topic: OwnedTopic) throws {
+        for var product in try products(ofTopic: topic.name, in: topic.environment) {
+            let kept = try topics(of: product).map(\.name)
+            let lost = product.topics.filter { !kept.contains($0) }
+            if !lost.isEmpty {
+                product.topics = kept
+                try store(product)
+                try tellOwner(of: product, lost: lost)
+                try tellReaders(of: product, lost: lost)
+            }
+            try alignGrants(of: product)
+        }
+    }
+
+    private mutating func alignGrants(of request: ApprovalRequest, with topics: [OwnedTopic]) throws {
+        guard let asked = request.access else { return }
+        for var grant in try grants(like: asked) where grant.state != .removing {
+            guard !topics.contains(where: { $0.name == grant.topic }) else { continue }
+            grant.ask(for: .removing)
+            put(grant)
+        }
+        for topic in topics {
+            var grant = asked
+            (grant.topic, grant.topicID) = (topic.name, topic.topicID)
+            if let earlier = try find(TopicAccess.self, grant.id), earlier.state != .removing {
+                (grant.state, grant.trouble) = (earlier.state, earlier.trouble)
+                if grant != earlier { put(grant) }
+            } else if try !isRetiring(topic) {
+                put(grant)
+            }
+        }
+    }
+
+    private func request(like access: TopicAccess, _ state: ApprovalRequest.State) throws -> ApprovalRequest? {
+        try first(
+            ApprovalRequest.self,
+            matching: ["product": access.target, "application": access.application, "state": state.rawValue])
+    }
+}
+
+extension Rows {
+    /// The requests for a product that are open or granted.
+    public func liveRequests(for product: Product) throws -> [ApprovalRequest] {
+        try ["open", "approved"]
+            .flatMap { try all(ApprovalRequest.self, matching: ["product": product.name, "state": $0], atMost: .max) }
+            .compactMap { try find(ApprovalRequest.self, $0.id) }.filter(\.isLive)
+    }
+
+    /// The grants that a request has led to: one for a topic, and one for each topic of a product.
+    public func grants(of request: ApprovalRequest) throws -> [TopicAccess] {
+        try request.access.map(grants(like:))?.filter { $0.request == request.id } ?? []
+    }
+
+    fileprivate func grants(like asked: TopicAccess) throws -> [TopicAccess] {
+        let stored = try asked.product.map {
+            try all(TopicAccess.self, matching: ["product": $0, "application": asked.application], atMost: .max)
+        }
+        return try (stored ?? [asked]).compactMap { try find(TopicAccess.self, $0.id) }
+    }
+}
