@@ -60,6 +60,7 @@ extension Draft {
         for var request in try openRequests(where: "tenant", is: name) {
             try end(&request, .revoked, by: account, reason: "the tenant was deleted")
         }
+        try deleteUseCases(of: name)
         try deleteProducts(of: name, by: account)
         delete(tenant)
         let emails = Set(admins.map(\.account) + [account.email]).sorted()

@@ -16,13 +16,12 @@ extension Draft {
 
     /// Tells each team that has yet to leave a deprecated product, and takes the notice from those that have left.
     ///
+    /// - Parameter areAll: False if the usage is not known, so that a team may be missing from `readers`.
     /// - Returns: Whether all are told. If not, the caller repeats it in another change.
-    public mutating func tell(_ readers: [ProductReader], ofDeprecated seen: Product) throws -> Bool {
-        guard try find(Product.self, seen.id) == seen, seen.state == .deprecated, let end = seen.endsAt else {
-            return true
-        }
+    public mutating func tell(_ readers: [ProductReader], ofDeprecated seen: Product, areAll: Bool) throws -> Bool {
+        guard seen.state == .deprecated, let end = seen.endsAt else { return true }
         let staying = Dictionary(grouping: readers.filter { $0.move(at: now) != .moved }, by: \.tenant)
-        for notice in try all(Notice.self, where: "key", is: seen.deprecationKey) {
+        for notice in try all(Notice.self, where: "key", is: seen.deprecationKey) where areAll {
             if notice.audience.tenant.flatMap({ staying[$0] }) == nil { delete(notice) }
         }
         let day = "\(CivilTime(secondsSince1970: end.rawValue / 1_000))".prefix(10)
@@ -32,7 +31,7 @@ extension Draft {
             let applications = readers.map(\.application).listed(atMost: 10)
             let text = "\(seen.name) is deprecated, and ends on \(day). \(advice) This concerns \(applications)."
             var notice = seen.notice(.productDeprecated, key: seen.deprecationKey, to: .team(tenant), text)
-            notice.occurrence = "\(seen.name)-deprecated-\((seen.deprecatedAt ?? end).rawValue)"
+            notice.occurrence = "\(seen.eventName)-deprecated-\((seen.deprecatedAt ?? end).rawValue)"
             let changeCount = changes.count
             try raise(notice)
             if changes.count > changeCount { toldCount += 1 }
@@ -55,7 +54,7 @@ extension Draft {
         // The loss of a further factor is delivered again.
         let earlier = try first(Notice.self, matching: ["key": product.weakeningKey])?.occurrence
         let isKnown = lost.allSatisfy { earlier?.split(separator: "/").contains($0[...]) == true }
-        notice.occurrence = isKnown ? earlier : ([product.name, "\(now.rawValue)"] + lost).joined(separator: "/")
+        notice.occurrence = isKnown ? earlier : ([product.eventName, "\(now.rawValue)"] + lost).joined(separator: "/")
         try raise(notice)
     }
 
@@ -98,6 +97,8 @@ extension Draft {
 }
 
 extension Product {
+    /// For the id of a webhook's message, which must have no dot.
+    fileprivate var eventName: String { name.replacing(".", with: "_") }
     fileprivate var weakeningKey: String { "product/\(name)/factors" }
     fileprivate var deprecationKey: String { "product/\(name)/deprecation" }
     fileprivate var changeKey: String { "product/\(name)/change" }

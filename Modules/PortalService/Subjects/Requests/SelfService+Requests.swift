@@ -27,7 +27,10 @@ extension SelfService {
         if let access = try await request(id, for: account).request.access,
             let environment = environments.first(where: { $0.name == access.environment })
         {
-            try await lookAgain(at: access.topic, in: environment)
+            let product = try await store.read { rows in try access.product.flatMap { try rows.find(Product.self, $0) } }
+            for topic in access.product == nil ? [access.topic] : product?.topics ?? [] {
+                try await lookAgain(at: topic, in: environment)
+            }
         }
         let request = try await store.change { try $0.approve(id, reason: reason, by: account) }
         try await bringAbout(request)
@@ -114,11 +117,10 @@ extension SelfService {
     }
 
     /// Applies the outcome of the request to the cluster.
-    private func bringAbout(_ request: ApprovalRequest) async throws {
+    func bringAbout(_ request: ApprovalRequest) async throws {
         switch request.subject {
-        case .access(let asked):
-            guard let access = try await store.read({ try $0.find(TopicAccess.self, asked.id) }) else { return }
-            try await provisioner.settle(access)
+        case .access:
+            for access in try await store.read({ try $0.grants(of: request) }) { try await provisioner.settle(access) }
         case .topic(let topic, _): if request.state == .approved { try await provisioner.settle(topic) }
         }
     }

@@ -149,7 +149,7 @@ package struct VisibleRegistry: Sendable {
 extension StoredRows {
     /// Like the catalogue, the schemas of open and internal topics are for every account. Those of other topics are
     /// for the owner and for tenants with access. A subject without a topic belongs to the tenant of its prefix.
-    fileprivate func showsSchemas(of name: String, in environment: String, to account: Account) throws -> Bool {
+    func showsSchemas(of name: String, in environment: String, to account: Account) throws -> Bool {
         guard let topic = try find(OwnedTopic.self, OwnedTopic.id(environment, name)) else {
             return try name.contains(".") ? isMember(account, of: name) : account.isPlatformAdmin
         }

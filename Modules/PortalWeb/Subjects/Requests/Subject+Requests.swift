@@ -16,6 +16,7 @@ extension Subject {
             "application", "createdBy", "decider", "expiresAt", "state", "tenant", "topic",
             "application,state", "createdBy,state", "decider,state", "tenant,state", "topic,state",
             "topic,application,state", "createdBy,createdAt", "decider,createdAt", "tenant,createdAt",
+            "topic,application", "product,application", "product,state",
         ])
 }
 

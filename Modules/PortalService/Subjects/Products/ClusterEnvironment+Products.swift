@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Metering
+internal import PortalAPI
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+internal import Tenancy
+internal import Text
+internal import Usage
+internal import UsageStore
+internal import WireProtocol
+
+/// What the brokers have reported of some topics in the last 30 days.
+struct TopicTraffic: Sendable {
+    var activities: [String: TopicActivity] = [:]
+    var reads: LastReads = [:]
+    /// When the 30 days began.
+    var start: Timestamp
+}
+
+extension ClusterEnvironment {
+    /// Nil while the usage cannot be read, which the job that follows it logs.
+    func traffic(of topics: [OwnedTopic], at now: Timestamp) async -> TopicTraffic? {
+        try? await within(.seconds(2)) {
+            try await usage.read { rows in
+                var traffic = TopicTraffic(
+                    start: now.advanced(byMilliseconds: -ProductFacts.dayCount * Day.milliseconds))
+                for topic in topics {
+                    guard let metered = topic.topicID.map({ MeteredTopic(topic.name, $0) }),
+                        let firstReport = try rows.count(of: metered)?.seen.lowerBound
+                    else { continue }
+                    traffic.activities[topic.name] = try rows.activity(of: metered, at: now)
+                    // A commit is no read, and an earlier read was of an earlier topic of the name.
+                    for contact in try rows.contacts(of: .topic(topic.name)) where contact.group.isEmpty {
+                        guard let time = contact.readAt, time >= max(firstReport, traffic.start) else { continue }
+                        traffic.reads[topic.name, default: [:]][contact.principal] = time
+                    }
+                }
+                return traffic
+            }
+        }
+    }
+
+    /// What the brokers and the registry know about each topic, by name. A topic that they lack is left out.
+    func facts(of topics: [OwnedTopic]) async throws -> [String: ProductFacts.Topic] {
+        guard !topics.isEmpty else { return [:] }
+        try requireAnswers()
+        return try await within(.seconds(health.state == .healthy ? 15 : 2)) {
+            async let hasRegistry = hasRegistry()
+            let described = try await admin.describeTopics(topics.map(\.name)).filter { $0.error?.code != .notFound }
+            return try await withThrowingTaskGroup(of: ProductFacts.Topic.self) { [hasSchemas = try await hasRegistry] in
+                for live in described {
+                    let isExempt = topics.contains { $0.name == live.name && $0.exception != nil }
+                    $0.addTask { try await facts(of: live, isExempt: isExempt, hasSchemas: hasSchemas) }
+                }
+                return try await $0.reduce(into: [:]) { $0[$1.name] = $1 }
+            }
+        }
+    }
+
+    private func facts(of live: Admin.TopicDescription, isExempt: Bool, hasSchemas: Bool) async throws
+        -> ProductFacts.Topic
+    {
+        if let error = live.error { throw error }
+        async let violations = isExempt ? [] : violations(of: live)
+        var facts = ProductFacts.Topic(live.name)
+        let settings = Dictionary(live.configs.map { ($0.name, $0.value ?? "") }) { $1 }
+        facts.isValidated = SchemaValidation(of: .value, in: settings) != .off
+        if hasSchemas {
+            let subject = RecordPart.value.subject(of: live.name)
+            async let keys = undocumentedFields(of: RecordPart.key.subject(of: live.name))
+            async let level = registry.config(of: subject).level
+            let values = try await undocumentedFields(of: subject)
+            facts.hasValueSchema = values != nil
+            facts.undocumentedFields = try await (values ?? []) + (keys ?? []).map { "\($0) (in the key)" }
+            facts.staysCompatible = try await level != CompatibilityLevel.none
+        }
+        facts.violations = try await violations
+        return facts
+    }
+
+    private func violations(of live: Admin.TopicDescription) async throws -> [String] {
+        let own = live.configs.filter { $0.origin == .topic }.map { config in
+            Admin.ConfigSetting.with { ($0.name, $0.value) = (config.name, config.value ?? "") }
+        }
+        return try await admin.testTopic(
+            name: live.name, partitions: Int32(clamping: live.partitions.count), replication: live.replicationFactor,
+            settings: own
+        ).map(\.message)
+    }
+
+    /// Nil if the subject has no version that can be read.
+    private func undocumentedFields(of subject: SubjectName) async throws -> [String]? {
+        do {
+            let latest = try await registry.version(VersionKey(subject, SchemaVersion.latest))
+            return FieldTree(of: try await registry.parse(latest.definition, in: latest.subject.context)).undocumented
+        } catch let refusal as RegistryRefusal where refusal.status == 404 {
+            return nil
+        } catch is ParseError {
+            // An import can store such a schema. Its page says what is wrong with it.
+            return nil
+        }
+    }
+}

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Tables
+internal import Tenancy
+
+extension Job {
+    /// Reviews one product after the other, at a pace that leaves the cluster and the pages their time.
+    package static let productReview = Job.inEachEnvironment { worker, environment in
+        await worker.repeating("products", seconds: 2) {
+            let names = try await worker.store.read {
+                try $0.rows.ids(Product.kind, where: "environment", is: environment.name)
+            }
+            for name in names {
+                guard let product = try await worker.store.read({ try $0.find(Product.self, name) }),
+                    product.state != .retired
+                else { continue }
+                try await worker.service.review(product)
+                try await PortalWorker.rest(afterHandling: 10 * (1 + product.topics.count))
+            }
+        }
+    }
+
+    /// Retires the deprecated products whose end has come. The job that provisions grants then removes their rules.
+    package static let productEnd = Job.repeating("product ends", seconds: 1) { worker in
+        let due = try await worker.store.read {
+            try $0.all(Product.self, where: "endsAt", upTo: Timestamp.now.rawValue, atMost: PortalWorker.batchCount)
+        }
+        for product in due { _ = try await worker.service.windDown(product) }
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Primitives
+package import Tenancy
+
+extension SelfService {
+    /// The row alone. A draft is not found by accounts outside its tenant.
+    package func product(_ name: String, for account: Account) async throws -> Product {
+        try await store.read { try $0.product(name, for: account) }
+    }
+
+    /// Makes a draft.
+    package func createProduct(
+        _ name: String, of tenant: String, in environment: String?, _ edit: ProductEdit, by account: Account
+    ) async throws -> Product {
+        let environment = try self.environment(environment)
+        try await catalogTopics(of: edit, of: tenant, in: environment)
+        let product = try await store.change {
+            try $0.createProduct(name, of: tenant, in: environment.name, edit, by: account)
+        }
+        try await review(product)
+        return product
+    }
+
+    /// Returns once the product's readers have the topics that it has now.
+    package func updateProduct(_ name: String, _ edit: ProductEdit, by account: Account) async throws -> Product {
+        let old = try await store.read { try $0.product(name, for: account, as: .developer) }
+        if edit.topics != nil || edit.environment != nil {
+            try await catalogTopics(of: edit, of: old.tenant, in: try environment(edit.environment ?? old.environment))
+        }
+        let product = try await store.change { try $0.updateProduct(name, edit, by: account) }
+        try await review(product)
+        if product.topics != old.topics {
+            for request in try await store.read({ try $0.liveRequests(for: product) }) { try await bringAbout(request) }
+        }
+        return product
+    }
+
+    package func deleteProduct(_ name: String, by account: Account) async throws {
+        try await store.change { try $0.deleteProduct(name, by: account) }
+    }
+
+    /// Publishes a draft that passes the gate now, or takes a deprecation back.
+    package func publishProduct(_ name: String, by account: Account) async throws -> Product {
+        let seen = try await store.read { try $0.product(name, for: account, as: .developer) }
+        let sighting = try await look(at: seen, for: account)
+        let facts = seen.state == .draft ? try sighting.facts.get() : nil
+        return try await store.change { draft in
+            let product = try draft.publishProduct(seen, lacking: facts?.gaps ?? [], by: account)
+            if let facts { try draft.note(facts, of: product, observedAt: sighting.at) }
+            return product
+        }
+    }
+
+    /// Returns once the teams that read the product have their notice.
+    package func deprecateProduct(
+        _ name: String, until end: Timestamp, successor: String?, by account: Account
+    ) async throws -> Product {
+        let product = try await store.change {
+            try $0.deprecateProduct(name, until: end, successor: successor, by: account)
+        }
+        try await review(product)
+        return product
+    }
+
+    /// Returns once all access to the product has ended.
+    package func retireProduct(_ name: String, by account: Account) async throws -> Product {
+        let product = try await store.change { try $0.retireProduct(name, by: account) }
+        for request in try await windDown(product) { try await bringAbout(request) }
+        return product
+    }
+
+    /// Asks that an application may read all topics of a product; approved at once where the account decides on it.
+    package func requestAccess(
+        toProduct name: String, for application: String, purpose: String, expiresAt: Timestamp?, by account: Account
+    ) async throws -> ApprovalRequest {
+        let id = Secret.random(count: 12)
+        let request = try await store.change {
+            try $0.requestAccess(
+                id: id, toProduct: name, for: application, purpose: purpose, expiresAt: expiresAt, by: account)
+        }
+        try await bringAbout(request)
+        return request
+    }
+
+    /// Every account may know what publishing takes.
+    package func productGate() async throws -> ProductGate { try await store.read { try $0.productGate() } }
+
+    package func setProductGate(_ factors: [Factor], by account: Account) async throws -> ProductGate {
+        try await store.change { try $0.setProductGate(factors, by: account) }
+    }
+
+    /// Retires a product whose end has come, and ends all requests for it.
+    ///
+    /// - Returns: Those requests. The cluster still has the rules of their grants.
+    func windDown(_ product: Product) async throws -> [ApprovalRequest] {
+        var ended: [ApprovalRequest] = []
+        while let more = try await store.change({ try $0.windDown(product.name) }) { ended += more }
+        return ended
+    }
+
+    /// A client may have made a topic a moment ago, which the catalogue does not have yet.
+    private func catalogTopics(of edit: ProductEdit, of tenant: String, in environment: ClusterEnvironment) async throws
+    {
+        for name in (edit.topics ?? []).prefix(Product.topicCountMax) where name.hasPrefix("\(tenant).") {
+            try await catalog(name, in: environment)
+        }
+    }
+}
