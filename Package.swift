@@ -236,9 +236,9 @@ let modules: [Target] = [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Applications/Snippets",
             "Subjects/Applications/Templates", "Subjects/Completeness/Templates", "Subjects/Home/Templates",
             "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
-            "Subjects/Platform/Templates", "Subjects/Records/Templates", "Subjects/Requests/Templates",
-            "Subjects/Retirement/Templates", "Subjects/Schemas/Templates", "Subjects/Tenants/Templates",
-            "Subjects/Topics/Templates", "Views/Templates",
+            "Subjects/Platform/Templates", "Subjects/Products/Templates", "Subjects/Records/Templates",
+            "Subjects/Requests/Templates", "Subjects/Retirement/Templates", "Subjects/Schemas/Templates",
+            "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
         ]),
     module(
         "Portal", .off,

@@ -56,7 +56,9 @@ package struct RequestView: APIBody {
     package var request: String
     package var environment: String
     package var state: ApprovalRequest.State
+    /// Empty in a request for a product.
     package var topic: String
+    package var product: String?
     /// The application that is to get access; absent in a request for a topic.
     package var application: String?
     package var operation: TopicAccess.Operation?
@@ -73,7 +75,8 @@ package struct RequestView: APIBody {
 
     package init(
         id: String, request: String, environment: String, state: ApprovalRequest.State, topic: String,
-        application: String? = nil, operation: TopicAccess.Operation? = nil, expires: Moment? = nil,
+        product: String? = nil, application: String? = nil, operation: TopicAccess.Operation? = nil,
+        expires: Moment? = nil,
         violations: [String]? = nil, tenant: String, purpose: String, createdBy: String, createdAt: Moment,
         awaitsMe: Bool, decidedBy: String? = nil, decidedAt: Moment? = nil, reason: String? = nil
     ) {
@@ -82,6 +85,7 @@ package struct RequestView: APIBody {
         self.environment = environment
         self.state = state
         self.topic = topic
+        self.product = product
         self.application = application
         self.operation = operation
         self.expires = expires
@@ -98,7 +102,7 @@ package struct RequestView: APIBody {
 
     package static let example = RequestView(
         id: "fJ2bx7Kq", request: "fJ2bx7Kq", environment: "production", state: .open, topic: "payments.orders",
-        application: "reports.daily",
+        product: "payments.sales", application: "reports.daily",
         operation: .read, expires: .example, violations: ["has to be at most 12"], tenant: "reports",
         purpose: "Reports of the day's sales", createdBy: "ann@example.com", createdAt: .example, awaitsMe: false,
         decidedBy: "bob@example.com", decidedAt: .example, reason: "Agreed with Ann")

@@ -40,7 +40,8 @@ extension ApprovalRequest {
 
     fileprivate var wish: String {
         guard let access else { return "the topic \(topicName) as an exception to the policies" }
-        return "\(access.application) to \(access.operation.rawValue) \(product == nil ? "" : "the product ")\(topicName)"
+        return
+            "\(access.application) to \(access.operation.rawValue) \(product == nil ? "" : "the product ")\(topicName)"
     }
 
     fileprivate func notice(_ type: NoticeType, to audience: Audience, _ text: String) -> Notice {

@@ -86,15 +86,16 @@ extension Draft {
             }
         }
     }
+}
 
-    private func request(like access: TopicAccess, _ state: ApprovalRequest.State) throws -> ApprovalRequest? {
+extension Rows {
+    /// The request in this state for the same product and application.
+    public func request(like access: TopicAccess, _ state: ApprovalRequest.State) throws -> ApprovalRequest? {
         try first(
             ApprovalRequest.self,
             matching: ["product": access.target, "application": access.application, "state": state.rawValue])
     }
-}
 
-extension Rows {
     /// The requests for a product that are open or granted.
     public func liveRequests(for product: Product) throws -> [ApprovalRequest] {
         try ["open", "approved"]

@@ -65,7 +65,8 @@ extension Rows {
             reader.request = requests[user]
             reader.mayRead = application.tenant == product.tenant || granted.contains { $0.application == user }
             reader.usesSuccessor =
-                successorRequests[user] != nil || lastRead(successor?.topics.filter { !shared.contains($0) } ?? []) != nil
+                successorRequests[user] != nil
+                || lastRead(successor?.topics.filter { !shared.contains($0) } ?? []) != nil
             return allowed.contains(user) || reader.readAt != nil ? reader : nil
         }
     }

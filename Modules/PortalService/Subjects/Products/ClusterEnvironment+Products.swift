@@ -51,7 +51,8 @@ extension ClusterEnvironment {
         return try await within(.seconds(health.state == .healthy ? 15 : 2)) {
             async let hasRegistry = hasRegistry()
             let described = try await admin.describeTopics(topics.map(\.name)).filter { $0.error?.code != .notFound }
-            return try await withThrowingTaskGroup(of: ProductFacts.Topic.self) { [hasSchemas = try await hasRegistry] in
+            return try await withThrowingTaskGroup(of: ProductFacts.Topic.self) {
+                [hasSchemas = try await hasRegistry] in
                 for live in described {
                     let isExempt = topics.contains { $0.name == live.name && $0.exception != nil }
                     $0.addTask { try await facts(of: live, isExempt: isExempt, hasSchemas: hasSchemas) }
@@ -75,7 +76,10 @@ extension ClusterEnvironment {
             async let level = registry.config(of: subject).level
             let values = try await undocumentedFields(of: subject)
             facts.hasValueSchema = values != nil
-            facts.undocumentedFields = try await (values ?? []) + (keys ?? []).map { "\($0) (in the key)" }
+            facts.undocumentedFields =
+                try await (values?.paths ?? []) + (keys?.paths ?? []).map { "\($0) (in the key)" }
+            // A schema may refer to one that not all of its own readers may see.
+            facts.showsFields = try await [values, keys].allSatisfy { $0?.hasReferences != true }
             facts.staysCompatible = try await level != CompatibilityLevel.none
         }
         facts.violations = try await violations
@@ -93,10 +97,11 @@ extension ClusterEnvironment {
     }
 
     /// Nil if the subject has no version that can be read.
-    private func undocumentedFields(of subject: SubjectName) async throws -> [String]? {
+    private func undocumentedFields(of subject: SubjectName) async throws -> (paths: [String], hasReferences: Bool)? {
         do {
             let latest = try await registry.version(VersionKey(subject, SchemaVersion.latest))
-            return FieldTree(of: try await registry.parse(latest.definition, in: latest.subject.context)).undocumented
+            let schema = try await registry.parse(latest.definition, in: latest.subject.context)
+            return (FieldTree(of: schema).undocumented, !latest.definition.references.isEmpty)
         } catch let refusal as RegistryRefusal where refusal.status == 404 {
             return nil
         } catch is ParseError {

@@ -96,10 +96,15 @@ extension StoredRows {
     ) throws -> ProductFacts.Topic {
         var facts = known
         facts.isDescribed = !topic.description.isEmpty
-        facts.showsFields = try account.map { try showsSchemas(of: topic.name, in: topic.environment, to: $0) } ?? false
+        facts.showsFields =
+            try account.map {
+                try role(of: $0, in: topic.tenant) != nil
+                    || known.showsFields && showsSchemas(of: topic.name, in: topic.environment, to: $0)
+            } ?? false
         let objectives = try objectives(of: topic)
         facts.hasObjective = objectives != nil
-        facts.hasUsedUpBudget = (objectives?.completeness?.budget.usedUpAt ?? objectives?.freshness?.budget.usedUpAt) != nil
+        facts.hasUsedUpBudget =
+            (objectives?.completeness?.budget.usedUpAt ?? objectives?.freshness?.budget.usedUpAt) != nil
         facts.isWritten = traffic.map { $0.activities[topic.name]?.writtenAt ?? .none >= $0.start } ?? false
         return facts
     }

@@ -27,7 +27,8 @@ extension SelfService {
         if let access = try await request(id, for: account).request.access,
             let environment = environments.first(where: { $0.name == access.environment })
         {
-            let product = try await store.read { rows in try access.product.flatMap { try rows.find(Product.self, $0) } }
+            let product = try await store.read { rows in try access.product.flatMap { try rows.find(Product.self, $0) }
+            }
             for topic in access.product == nil ? [access.topic] : product?.topics ?? [] {
                 try await lookAgain(at: topic, in: environment)
             }
@@ -97,13 +98,16 @@ extension SelfService {
         }
     }
 
-    /// What a decider of an access has to know: the topic, and the access that the request would extend.
-    package func background(of access: TopicAccess) async throws -> (topic: OwnedTopic?, extended: TopicAccess?) {
+    /// What a decider of an access has to know: its topics, and the access that the request would extend.
+    package func background(of access: TopicAccess) async throws -> (topics: [OwnedTopic], extended: TopicAccess?) {
         try await store.read { rows in
+            if let product = try access.product.flatMap({ try rows.find(Product.self, $0) }) {
+                return (try rows.topics(of: product), try rows.request(like: access, .approved)?.access)
+            }
             let topic = try rows.find(OwnedTopic.self, OwnedTopic.id(access.environment, access.topic))
             let granted = try rows.find(TopicAccess.self, access.id)
             return (
-                topic?.topicID == access.topicID ? topic : nil,
+                [topic].compactMap(\.self).filter { $0.topicID == access.topicID },
                 granted?.request != access.request && granted?.state != .removing ? granted : nil
             )
         }

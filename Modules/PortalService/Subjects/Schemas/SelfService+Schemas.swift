@@ -216,8 +216,8 @@ extension RegistryClient {
 extension StoredRows {
     /// The applications with granted access, then the owner's own, which may use every topic of their tenant.
     fileprivate func users(of topic: OwnedTopic, thatMay operation: TopicAccess.Operation) throws -> [TopicUser] {
-        let granted = try access(to: topic).filter { $0.operation == operation && $0.state != .removing }
-            .compactMap { try find(ClientApplication.self, ClientApplication.id(topic.environment, $0.application)) }
+        let granted = try Set(access(to: topic).filter { $0.operation == operation }.map(\.application)).sorted()
+            .compactMap { try find(ClientApplication.self, ClientApplication.id(topic.environment, $0)) }
         let own = try all(ClientApplication.self, where: "tenant", is: topic.tenant).filter {
             $0.environment == topic.environment && !granted.contains($0)
         }

@@ -20,6 +20,8 @@ package struct TopicView: Sendable {
     package var ownAccess: [TopicAccess] = []
     /// The latest retirement. Accounts outside the owning tenant see only one that is under way.
     package var retirement: Retirement?
+    /// The products that have the topic, as far as the account may see them.
+    package var products: [Product] = []
     /// nil while the cluster does not answer, or has no such topic.
     package var live: LiveTopic?
 
@@ -192,6 +194,7 @@ extension StoredRows {
         view.ownAccess = access.filter { tenants.contains($0.application.tenantPrefix) }
         view.showsRecords = view.role != nil || view.ownAccess.contains { $0.operation == .read && $0.state == .ready }
         if view.role != nil { view.access = access }
+        view.products = try products(ofTopic: name, in: environment).filter { try sees($0, account) }
         view.retirement = try retirements(of: name, in: environment).last {
             try $0.isUnderWay || role(of: account, in: $0) != nil
         }

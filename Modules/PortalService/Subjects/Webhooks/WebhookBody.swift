@@ -38,8 +38,10 @@ struct WebhookBody {
         guard let request else { return ["tenant": message.notice?.tenant ?? "", "text": text, "link": link] }
         var details = [
             "request": request.id, "state": request.state.rawValue, "tenant": request.tenant,
-            "topic": request.topicName, "purpose": request.purpose, "createdBy": request.createdBy, "link": link,
+            "topic": request.product == nil ? request.topicName : "", "purpose": request.purpose,
+            "createdBy": request.createdBy, "link": link,
         ]
+        details["product"] = request.product
         details["application"] = request.access?.application
         details["operation"] = request.access?.operation.rawValue
         details["decidedBy"] = request.decidedBy

@@ -43,7 +43,9 @@ extension PortalPages {
         rows += try await service.grants(of: application).map {
             let until = $0.expiresAt.map { "until \(Words.date($0))" }
             return [
-                .init($0.topic, href: href(.topic($0.topic), in: $0.environment)),
+                .init(
+                    $0.topic, note: $0.product.map { "through the product \($0)" },
+                    href: href(.topic($0.topic), in: $0.environment)),
                 .init($0.operation.rawValue, note: until),
             ]
         }

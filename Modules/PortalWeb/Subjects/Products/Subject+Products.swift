@@ -6,8 +6,12 @@ internal import Tenancy
 extension Subject {
     /// Topics that a tenant offers to others as a whole.
     static let products = Subject(
+        routes: \.productRoutes,
+        pages: \.productPages,
+        contents: [ProductCatalogue.self, ProductIntro.self, FactorRow.self, ProductTopicView.self],
+        styles: [PackageResources.products_css],
         jobs: [.productReview, .productEnd],
-        indexedMembers: ["domainKey", "endsAt", "state", "tenant", "topic"],
+        indexedMembers: ["domain", "domainKey", "endsAt", "state", "tenant", "topic"],
         searchedMembers: [Product.kind: ["name", "description", "domain", "tags"]])
 }
 

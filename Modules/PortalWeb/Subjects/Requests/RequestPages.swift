@@ -25,7 +25,7 @@ extension RequestRow {
 extension ApprovalRequest {
     var sentence: String {
         switch subject {
-        case .access(let access): "\(access.application) asks to \(access.operation.rawValue) \(access.topic)"
+        case .access(let access): "\(access.application) asks to \(access.operation.rawValue) \(access.target)"
         case .topic(let topic, _): "\(tenant) asks for the topic \(topic.name)"
         }
     }
@@ -111,8 +111,12 @@ extension PortalPages {
             state: request.state.word, tone: request.state.tone, at: TimeText(request.createdAt),
             lines: lines(of: request))
         if let access = request.access, request.state == .open {
-            let (topic, extended) = try await service.background(of: access)
-            view.caution = topic?.caution(for: access)
+            let (topics, extended) = try await service.background(of: access)
+            let cautions = topics.compactMap { $0.caution(for: access) }
+            view.caution = cautions.isEmpty ? nil : cautions.joined(separator: " ")
+            if access.product != nil {
+                view.lines.insert(.init(line: "Its topics", text: topics.map(\.name).joined(separator: ", ")), at: 1)
+            }
             if let end = extended?.expiresAt {
                 view.lines.append(.init(line: "Extends", text: "its access, which ends on \(Words.date(end))"))
             }
@@ -145,8 +149,10 @@ extension PortalPages {
         var lines: [RequestPage.Line] = []
         switch request.subject {
         case .access(let access):
+            let target =
+                access.product.map { PagePath.product($0) } ?? href(.topic(access.topic), in: access.environment)
             lines.append(
-                .init(line: "Topic", text: access.topic, lineHref: href(.topic(access.topic), in: access.environment)))
+                .init(line: access.product == nil ? "Topic" : "Product", text: access.target, lineHref: target))
             lines += tags(in: access.environment).map { .init(line: "Environment", text: $0) }
             lines.append(.init(line: "Purpose", text: request.purpose))
             lines.append(.init(line: "Until", text: access.expiresAt.map(Words.date) ?? "somebody ends it"))
@@ -168,6 +174,9 @@ extension PortalPages {
 extension ApprovalRequest {
     fileprivate var consequence: String {
         switch subject {
+        case .access(let access) where access.product != nil:
+            "If you approve, \(access.application) can read all topics of \(access.target) within seconds, and those "
+                + "that it gains later. You can end that at any time."
         case .access(let access):
             "If you approve, \(access.application) can \(access.operation.rawValue) all of \(access.topic) within seconds. "
                 + "You can end that at any time."

@@ -83,6 +83,7 @@ extension RequestView {
         switch request.subject {
         case .access(let access):
             (topic, application, operation) = (access.topic, access.application, access.operation)
+            product = access.product
             (environment, expires) = (access.environment, access.expiresAt.map(Moment.init))
         case .topic(let wanted, let violations):
             (environment, topic, self.violations) = (wanted.environment, wanted.name, violations)

@@ -82,7 +82,8 @@ extension PortalPages {
             role == .admin ? try await joinRequests(to: team, visit) : nil,
             try await members(of: team, isEditable: role == .admin, visit),
         ]
-        let parts = Stack([Stack(people), Stack([about, owned])], as: .two)
+        let products = try await productsPanel(ofTeam: team, mayCreate: role >= .developer, visit)
+        let parts = Stack([Stack(people), Stack([about, products, owned])], as: .two)
         let mailed = visit.values.filled("mailed").map { _ in Callout("The invitation is on its way.", .good) }
         return .page(PageView(try await teamHead(team, visit), at: .teams, [mailed, parts]))
     }
@@ -166,7 +167,9 @@ extension PortalPages {
         var head = PageHead(heading: team.name, buttons: [PageLink("Its topics", .topics.with("team", team.name))])
         if visit.account.seesAllCosts { head.buttons.append(PageLink("Its costs", .costs(of: team.name))) }
         let about = Properties(try await facts(of: team) + [("Administrators", team.administratorsCell)])
-        return .page(PageView(head, at: .teams, [Stack([Panel("About the team", [about]), joining], as: .columns)]))
+        let products = try await productsPanel(ofTeam: team.name, mayCreate: false, visit)
+        let columns = Stack([Panel("About the team", [about]), joining], as: .columns)
+        return .page(PageView(head, at: .teams, [products, columns]))
     }
 
     private func showSettings(_ visit: Visit) async throws -> PageAnswer {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -16,10 +15,7 @@ extension PortalPages {
         let grants = view.role == nil ? view.ownAccess : view.access
         if view.role == nil, applications.isEmpty, !view.isRetiring {
             let back = href(.access(to: topic.name), in: topic.environment)
-            let link = PageLink(
-                "Make an application, and come back", href(.newApplication, in: topic.environment).with("next", back))
-            let text = "Access is given to an application, which logs in with a key of its own. You have none yet."
-            return topicPage(.access, of: view, visit, Panel("Ask for access", text: text, link: link, []))
+            return topicPage(.access, of: view, visit, firstApplicationPanel(in: topic.environment, returningTo: back))
         }
         let own = "The applications of \(topic.tenant) may read and write it."
         let rows = open.compactMap { $0.access?.cells(isGranted: false) } + grants.map { $0.cells(isGranted: true) }
@@ -40,42 +36,21 @@ extension PortalPages {
 
     @Sendable func askForAccess(_ visit: Visit) async throws -> PageAnswer {
         let values = visit.values
-        // A date alone means the end of that day.
-        let expiry = try values.filled("expires").map { day in
-            guard let end = Moment(day) else {
-                throw TenancyRefusal.invalid(field: "expires", "is not a date", validValue: "")
-            }
-            return end.timestamp
-        }
         guard let operation = TopicAccess.Operation(rawValue: values.filled("operation") ?? "read") else {
             throw TenancyRefusal.invalid(field: "operation", "has to be read or write", validValue: "")
         }
-        do {
-            let request = try await service.requestAccess(
+        return try await answerRequest {
+            try await service.requestAccess(
                 to: try visit.part("topic"), for: values["application"], operation, in: visit.environment,
-                purpose: values.oneLine("purpose"), expiresAt: expiry, by: visit.account)
-            return .seeOther(.request(request.id), request.state == .open ? .asked : .approved)
-        } catch TenancyRefusal.alreadyExists(let what, _) {
-            let message =
-                what == "access"
-                ? "it has this access already, for at least as long. To extend it, ask for a later date or for none"
-                : "its earlier request still waits for a decision"
-            throw TenancyRefusal.invalid(field: "application", message, validValue: "")
+                purpose: values.oneLine("purpose"), expiresAt: values.endOfDay("expires"), by: visit.account)
         }
     }
 
     private func accessForm(_ view: TopicView, applications: [String], _ visit: Visit) -> FormView {
         let values = visit.values
-        var until = FormField.text("expires", "Until", values, help: "Empty: until somebody ends it.")
-        until.input = "date"
-        let fields: [FormField] = [
-            .choice("application", "For which application?", values["application"], applications.map { ($0, $0) }),
-            .choice(
-                "operation", "What is it to do?", values["operation"],
-                [("read", "Read records"), ("write", "Write records")]),
-            .long("purpose", "What for?", values, help: "For example: parcels are sent as soon as an order is paid."),
-            until,
-        ]
+        var fields = FormField.request(among: applications, values)
+        let operations = [("read", "Read records"), ("write", "Write records")]
+        fields.insert(.choice("operation", "What is it to do?", values["operation"], operations), at: 1)
         var form = FormView(
             heading: view.ownAccess.contains { $0.expiresAt != nil }
                 ? "Ask for more, or for a later date" : "Ask for access",
@@ -91,7 +66,8 @@ extension TopicAccess {
     fileprivate func cells(isGranted: Bool) -> [TableView.Cell] {
         [
             .init(application, href: .request(request), tags: isGranted ? [] : [Tag("waits for a decision", .warning)]),
-            .init(operation.rawValue), .init(expiresAt.map(Words.date) ?? "somebody ends it"),
+            .init(operation.rawValue, note: product.map { "through the product \($0)" }),
+            .init(expiresAt.map(Words.date) ?? "somebody ends it"),
         ]
     }
 }

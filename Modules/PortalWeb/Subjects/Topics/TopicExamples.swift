@@ -5,6 +5,7 @@ extension TopicIntro {
         TopicIntro(
             about: "Orders as they come in", owner: "payments", ownerHref: .team("payments"),
             contact: "https://chat.example.com/payments", contactHref: "https://chat.example.com/payments",
+            products: [PageLink("payments.sales", .product("payments.sales"))],
             warnings: ["The cluster does not have it like this yet."],
             retirement: RetirementBanner(summary: "It is to be retired.", choices: [.example])),
         TopicIntro(about: "", owner: ""),

@@ -47,6 +47,7 @@ struct TopicIntro: PageContent {
     var contact: String?
     /// The contact, if it is a web or mail address.
     var contactHref: String?
+    var products: [PageLink] = []
     var warnings: [String] = []
     var retirement: RetirementBanner?
 }
@@ -84,6 +85,9 @@ extension PortalPages {
         if let contact = view.owner?.contact, !contact.isEmpty {
             (intro.contact, intro.contactHref) = (contact, Self.address(ofContact: contact))
         }
+        intro.products = view.products.map { product in
+            PageLink(product.name + (product.stateTags.first.map { " (\($0.word))" } ?? ""), .product(product.name))
+        }
         if let trouble = topic.trouble {
             intro.warnings.append("The cluster does not have it like this yet: \(trouble.reason). It is tried again.")
         }
@@ -95,7 +99,7 @@ extension PortalPages {
     }
 
     /// Nil unless the whole contact is a web or mail address. Other schemes could run a script.
-    private static func address(ofContact contact: String) -> String? {
+    static func address(ofContact contact: String) -> String? {
         guard !contact.contains(where: \.isWhitespace) else { return nil }
         if contact.lowercased().hasPrefix("https://") || contact.lowercased().hasPrefix("http://") { return contact }
         let parts = contact.split(separator: "@")

@@ -156,15 +156,15 @@ extension PortalPages {
 }
 
 extension Fact {
-    fileprivate init(unknown fact: String) { self.init(fact: fact, figure: "–", meaning: "cannot be told now") }
+    init(unknown fact: String) { self.init(fact: fact, figure: "–", meaning: "cannot be told now") }
 
-    fileprivate init(rateOf activity: TopicActivity?) {
+    init(rateOf activity: TopicActivity?) {
         self =
             activity.map { Fact(fact: "Records written", figure: $0.rate, meaning: "the recent average") }
             ?? Fact(unknown: "Records written")
     }
 
-    fileprivate init(freshnessOf activity: TopicActivity?) {
+    init(freshnessOf activity: TopicActivity?) {
         let time = activity?.writtenAt.map { TimeText($0) }
         self =
             activity == nil

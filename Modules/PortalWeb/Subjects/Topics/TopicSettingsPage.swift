@@ -88,7 +88,7 @@ extension PortalPages {
             csrf: visit.session.csrfToken, does: "Retire the topic in steps", consequence: Self.retirementSteps,
             button: "Retire \(topic.name)", href: href(.retire(topic.name), in: topic.environment))
         let transfers = visit.account.isPlatformAdmin ? [await handover(of: view, visit)] : []
-        return transfers + (view.isRetiring ? [] : [retire]) + [await deletion(of: topic, visit)]
+        return transfers + (view.isRetiring ? [] : [retire]) + [await deletion(of: view, visit)]
     }
 
     /// The action that gives a topic to another team, with what its present owner would lose.
@@ -105,7 +105,7 @@ extension PortalPages {
         return action
     }
 
-    private static func shortened(_ affected: [String]) -> [String] {
+    static func shortened(_ affected: [String]) -> [String] {
         let omittedCount = affected.count - affectedCountMax
         return affected.prefix(affectedCountMax) + (omittedCount > 0 ? ["and \(omittedCount) more"] : [])
     }
@@ -120,11 +120,14 @@ extension PortalPages {
     }
 
     /// The action that deletes a topic, with what would break.
-    private func deletion(of topic: OwnedTopic, _ visit: Visit) async -> ActionView {
+    private func deletion(of view: TopicView, _ visit: Visit) async -> ActionView {
+        let topic = view.topic
         let impact = await unlessSlow {
             try await service.impact(of: topic.name, in: topic.environment, for: visit.account)
         }
-        let affected = impact?.sentences(about: topic.name) ?? []
+        let affected =
+            view.products.map { "The product \($0.name) loses the topic." }
+            + (impact?.sentences(about: topic.name) ?? [])
         let outlook =
             impact == nil
             ? "Who would break cannot be told now."

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Primitives
+internal import Tenancy
+
+// The tab Access.
+extension PortalPages {
+    @Sendable func showProductAccess(_ visit: Visit) async throws -> PageAnswer {
+        let details = try await service.details(ofProduct: visit.part("product"), for: visit.account)
+        let waiting: [[TableView.Cell]] = details.requests.filter { $0.state == .open }.map {
+            let tags = [Tag("waits for a decision", .warning)]
+            return [.init($0.application ?? "", href: .request($0.id), tags: tags), .init("–"), .init("–")]
+        }
+        let readers: [[TableView.Cell]] = details.readers.map { reader in
+            let request = details.requests.first { $0.id == reader.request }
+            return [
+                .init(reader.application, href: request.map { .request($0.id) }),
+                .init(reader.access(to: details.product, until: request?.access?.expiresAt)), .init(reader.lastRead),
+            ]
+        }
+        let table = TableView(
+            columns: [.text("Application"), .text("Access"), .text("Last read")], rows: waiting + readers)
+        let known =
+            details.role == nil
+            ? table.map { Panel("Your teams’ access", [$0]) }
+            : Panel("Its readers", table, empty: "No other team has asked, and nobody has read it in 30 days.")
+        return productPage(.access, of: details, Stack([known, try await accessForm(details, visit)]))
+    }
+
+    @Sendable func askForProduct(_ visit: Visit) async throws -> PageAnswer {
+        let values = visit.values
+        return try await answerRequest {
+            try await service.requestAccess(
+                toProduct: visit.part("product"), for: values["application"], purpose: values.oneLine("purpose"),
+                expiresAt: values.endOfDay("expires"), by: visit.account)
+        }
+    }
+
+    /// Who has yet to leave a deprecated product; nil if the account sees no reader.
+    func movePanel(_ details: ProductDetails) -> Panel? {
+        guard details.product.state == .deprecated, details.role != nil || !details.readers.isEmpty else { return nil }
+        let now = Timestamp.now
+        let rows: [[TableView.Cell]] = ProductReader.Move.allCases.flatMap { move in
+            details.readers.filter { $0.move(at: now) == move }.map {
+                [.init($0.application, tags: [move.tag]), .init($0.tenant, href: .team($0.tenant)), .init($0.lastRead)]
+            }
+        }
+        let staying = details.readers.count { $0.move(at: now) != .moved }
+        return Panel(
+            "Who has not moved yet?",
+            text: "\(staying) of \(Words.count(Int64(rows.count), "application")). "
+                + "A team keeps its notice until its applications have moved.",
+            TableView(columns: [.text("Application"), .text("Team"), .text("Last read")], rows: rows),
+            empty: "Nobody has access to it, and nobody has read it in the last 30 days.")
+    }
+
+    private func accessForm(_ details: ProductDetails, _ visit: Visit) async throws -> (any PageContent)? {
+        let product = details.product
+        let path = ProductTab.access.path(of: product.name)
+        let granted = Set(details.requests.filter { $0.state == .approved }.compactMap(\.application))
+        let applications = try await service.applications(in: product.environment, ofTenantsOf: visit.account)
+            .filter { $0.tenant != product.tenant && (product.state == .published || granted.contains($0.user)) }
+        if applications.isEmpty {
+            guard product.state == .published else { return Callout("Only a published product gets new readers.") }
+            guard details.role == nil else { return Callout("The applications of \(product.tenant) need not ask.") }
+            return firstApplicationPanel(in: product.environment, returningTo: path)
+        }
+        return FormView(
+            heading: granted.isEmpty ? "Ask for access" : "Ask for another application, or for a later date",
+            intro: "The team \(product.tenant) decides once for all topics of the product, also for later ones.",
+            action: path, csrf: visit.session.csrfToken,
+            groups: [.init(fields: FormField.request(among: applications.map(\.user), visit.values))],
+            submit: "Ask for access", isPart: true)
+    }
+}
+
+extension ProductReader {
+    fileprivate var lastRead: String { readAt.map { TimeText($0).ago } ?? "not in 30 days" }
+
+    fileprivate func access(to product: Product, until end: Timestamp?) -> String {
+        if request != nil { return end.map { "the product, until \(Words.date($0))" } ?? "the product" }
+        return tenant == product.tenant ? "as its own team" : mayRead ? "single topics" : "has ended"
+    }
+}
+
+extension ProductReader.Move {
+    fileprivate var tag: Tag {
+        switch self {
+        case .notMoved: Tag("has not moved", .warning)
+        case .readsBoth: Tag("is moving")
+        case .moved: Tag("has left", .good)
+        }
+    }
+}

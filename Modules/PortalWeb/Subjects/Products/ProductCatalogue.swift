@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+/// One page of the catalogue of products, below its domains and filters.
+struct ProductCatalogue: PageContent {
+    static let template = Template("product-catalogue", PackageResources.product_catalogue_mustache)
+
+    struct Domain: Sendable {
+        let domain: PageLink
+        let productCount: String
+    }
+
+    struct Card: Sendable {
+        struct Tick: Sendable {
+            let holds: Bool
+        }
+
+        let product: PageLink
+        let cardTags: [Tag]
+        let about, origin: String
+        let ticks: [Tick]
+        /// What the ticks say, in words.
+        let score: String
+    }
+
+    let listHref = PagePath.products
+    var domains: [Domain] = []
+    var filters: [FormField] = []
+    var cards: [Card] = []
+    var position: String?
+    var previousHref, nextHref: PagePath?
+}
+
+extension PortalPages {
+    /// Fills rows of two and of three cards.
+    private static let cardCount = 24
+    /// The domains with the most products. The search finds the others.
+    private static let domainCountMax = 30
+    private static let teamProductCount = 10
+
+    @Sendable func showProducts(_ visit: Visit) async throws -> PageAnswer {
+        let (values, start) = (visit.values, ListQuery(visit).start)
+        var query = ProductQuery()
+        (query.search, query.tenant) = (values.filled("search"), values.filled("team"))
+        query.domain = values.filled("domain")
+        query.states = Product.State(rawValue: values["state"]).map { [$0] } ?? [.draft] + Product.State.offered
+        let (found, total) = try await service.products(query, from: start, atMost: Self.cardCount, for: visit.account)
+
+        func href(domain: String?) -> PagePath {
+            ["search", "team", "state"].reduce(.products.with("domain", domain)) { $0.with($1, values.filled($1)) }
+        }
+        let isFiltered = href(domain: query.domain) != .products
+        var view = ProductCatalogue(filters: productFilters(values), cards: found.items.map(card))
+        let domains = try await service.domains(query, for: visit.account)
+        let shown = Set(domains.sorted { $0.count > $1.count }.prefix(Self.domainCountMax).map(\.name))
+        view.domains = domains.compactMap { name, count in
+            let link = PageLink(name, href(domain: name), isCurrent: name.lowercased() == query.domain?.lowercased())
+            return shown.contains(name) || link.isCurrent ? .init(domain: link, productCount: "\(count)") : nil
+        }
+        if !domains.isEmpty {
+            let all = PageLink("All domains", href(domain: nil), isCurrent: query.domain == nil)
+            view.domains.insert(.init(domain: all, productCount: ""), at: 0)
+        }
+        if start > 0 { view.previousHref = href(domain: query.domain).with("from", max(0, start - Self.cardCount)) }
+        view.nextHref = found.next.map { href(domain: query.domain).with("from", $0) }
+        if start > 0 || found.next != nil {
+            let range = [start + 1, start + found.items.count, total].map { Words.grouped(Int64($0)) }
+            view.position = found.items.isEmpty ? "" : "\(range[0]) to \(range[1]) of \(range[2])"
+        }
+        let head = PageHead(
+            heading: query.tenant.map { "Products of \($0)" } ?? "Products",
+            buttons: [PageLink("What publishing needs", .productGate)],
+            mainAction: PageLink("New product", .newProduct),
+            intro: isFiltered
+                ? "\(Words.count(Int64(total), "product")) found."
+                : "Data that teams offer to each other, each with a person who answers for it.")
+        return .page(PageView(head, at: .products, [total == 0 && !isFiltered ? firstProductPanel : view]))
+    }
+
+    /// For a team's page; nil if it has none that the account may see, and the account cannot make one.
+    func productsPanel(ofTeam team: String, mayCreate: Bool, _ visit: Visit) async throws -> Panel? {
+        var query = ProductQuery()
+        (query.tenant, query.states) = (team, [.draft] + Product.State.offered)
+        let (found, total) = try await service.products(query, atMost: Self.teamProductCount, for: visit.account)
+        guard total > 0 || mayCreate else { return nil }
+        let rows: [[TableView.Cell]] = found.items.map {
+            let name = TableView.Cell($0.product.name, href: .product($0.product.name), tags: $0.product.stateTags)
+            return [name, .init("\($0.gaps.holding.count) of \(Factor.allCases.count)")]
+        }
+        let link =
+            found.next != nil
+            ? PageLink("All \(total) products", .products.with("team", team))
+            : mayCreate ? PageLink("New product", .newProduct.with("team", team)) : nil
+        return Panel(
+            "Products", TableView(["Product", "Factors"], rows: rows), empty: "It offers none yet.", link: link)
+    }
+
+    private var firstProductPanel: Panel {
+        let steps: [(String, TableView.Cell)] = [
+            ("1. Choose", .init("Bind the topics that belong together, and say what they are good for.")),
+            ("2. Check", .init("The portal computes seven factors, and shows where to mend what is missing.")),
+            ("3. Publish", .init("Other teams find it here by its domain, and ask once for all its topics.")),
+        ]
+        return Panel(
+            "There are no products yet", text: "A product makes a team’s topics something that others can rely on.",
+            link: PageLink("Make the first one", .newProduct), [Properties(steps)])
+    }
+
+    private func productFilters(_ values: FormValues) -> [FormField] {
+        let states = [("", "All but retired")] + Product.State.allCases.map { ($0.rawValue, $0.rawValue) }
+        let fields: [FormField] = [
+            .text("search", "Name, word or tag", values), .name("team", "Team", values, help: "", isOptional: true),
+            .choice("state", "State", values["state"], states),
+        ]
+        return (fields + (values.filled("domain").map { [.hidden("domain", $0)] } ?? [])).map {
+            var field = $0
+            field.idPrefix = "filter-"
+            return field
+        }
+    }
+
+    private func card(_ entry: ProductEntry) -> ProductCatalogue.Card {
+        let (product, holding) = (entry.product, entry.gaps.holding)
+        let lacking = Factor.allCases.filter { !holding.contains($0) }.map(\.rawValue)
+        let score =
+            switch lacking.count {
+            case 0: "All seven factors"
+            case 1, 2: "Not \(lacking.joined(separator: " or "))"
+            default: "\(holding.count) of \(Factor.allCases.count) factors"
+            }
+        let isRetired = product.state == .retired
+        return ProductCatalogue.Card(
+            product: PageLink(product.name, .product(product.name)),
+            cardTags: product.stateTags + tags(in: product.environment).map { Tag($0) },
+            about: String(product.description.prefix(300)),
+            origin: (product.domain.isEmpty ? "" : "\(product.domain) · ") + "by \(product.tenant)",
+            ticks: isRetired ? [] : Factor.allCases.map { .init(holds: holding.contains($0)) },
+            score: isRetired ? "" : score)
+    }
+}

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import SchemaRegistry
+internal import Tenancy
+
+extension ProductCatalogue {
+    static let examples = [
+        ProductCatalogue(
+            domains: [
+                Domain(
+                    domain: PageLink("Sales", .products.with("domain", "Sales"), isCurrent: true), productCount: "25")
+            ],
+            filters: [.example],
+            cards: [
+                Card(
+                    product: PageLink("payments.sales", .product("payments.sales")),
+                    cardTags: [Tag("deprecated", .warning)], about: "Every paid order", origin: "Sales · by payments",
+                    ticks: [.init(holds: true), .init(holds: false)], score: "Not valuable")
+            ], position: "25 to 48 of 60", previousHref: .products, nextHref: .products.with("from", 48)),
+        ProductCatalogue(),
+    ]
+}
+
+extension ProductIntro {
+    static let examples = [
+        ProductIntro(
+            about: "Every paid order", ownerName: "Ann Lee", team: PageLink("payments", .team("payments")),
+            contact: "https://chat.example.com/payments", contactHref: "https://chat.example.com/payments",
+            labels: [PageLink("Sales", .products.with("domain", "Sales"))],
+            stateNote: Callout("It is deprecated.", .warning).html),
+        ProductIntro(about: "", team: PageLink("payments", .team("payments"))),
+    ]
+}
+
+extension FactorRow {
+    static let examples = [
+        FactorRow(
+            summary: "1 of 2 factors hold.",
+            factors: [
+                Item(factor: "reliable", factorTitle: "Reliable", meaning: Factor.reliable.meaning, holds: true),
+                Item(
+                    factor: "measurable", factorTitle: "Measurable", meaning: Factor.measurable.meaning, holds: false,
+                    isNeeded: true,
+                    gaps: [
+                        Missing(
+                            missing: "payments.orders has no objective.",
+                            mend: PageLink("Open its objectives", .objectives(of: "payments.orders")))
+                    ]),
+            ], publishing: .example)
+    ]
+}
+
+extension ProductTopicView {
+    static let examples = [
+        ProductTopicView(
+            topic: PageLink("payments.orders", .topic("payments.orders")), topicTags: [Tag(.personal)],
+            about: "Orders as they come in",
+            schema: SchemaTextView(
+                SchemaDefinition(
+                    .json, #"{"properties": {"email": {"type": "string", "description": "Of the buyer"}}}"#),
+                masking: FieldMask(["email"])), noFields: "The topic’s page has its schema.")
+    ]
+}

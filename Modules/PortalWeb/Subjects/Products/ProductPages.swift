@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var productPages: [PageRoute] {
+        [
+            .get(.products, showProducts),
+            .get(.newProduct, showNewProduct),
+            .post(.newProduct, createProduct),
+            .get(.productGate, showGate),
+            .post(.productGate) { visit in
+                let factors = Factor.allCases.filter { visit.values.filled($0.rawValue) != nil }
+                _ = try await service.setProductGate(factors, by: visit.account)
+                return .seeOther(.productGate, .saved)
+            },
+            .get(.product(":product"), showProduct),
+            .get(.product(":product", "access"), showProductAccess),
+            .post(.product(":product", "access"), askForProduct),
+            .get(.product(":product", "edit"), showProductSettings),
+            .post(.product(":product", "edit"), editProduct),
+            .post(.product(":product", "publish")) { visit in
+                .seeOther(.product(try await service.publishProduct(visit.part("product"), by: visit.account).name))
+            },
+            .post(.product(":product", "deprecate"), deprecateProduct),
+            .post(.product(":product", "retire")) { visit in
+                let name = try visit.part("product")
+                try visit.requireConfirmation(of: name)
+                return .seeOther(.product(try await service.retireProduct(name, by: visit.account).name))
+            },
+            .post(.product(":product", "delete")) { visit in
+                try await service.deleteProduct(visit.part("product"), by: visit.account)
+                return .seeOther(.products, .deleted)
+            },
+        ]
+    }
+
+    @Sendable private func showGate(_ visit: Visit) async throws -> PageAnswer {
+        let needed = try await service.productGate().factors
+        let head = PageHead(
+            heading: "What publishing needs",
+            intro: "The portal computes seven factors for each product. A product that is published stays so.")
+        guard visit.account.isPlatformAdmin else {
+            let rows: [[TableView.Cell]] = Factor.allCases.map {
+                [.init($0.title, tags: needed.contains($0) ? [Tag("needed", .good)] : []), .init($0.meaning)]
+            }
+            let table = TableView(columns: [.text("Factor"), .text("Holds when")], rows: rows)
+            let text = "The platform’s administrators decide which of them a draft needs."
+            return .page(PageView(head, at: .products, [Panel("The seven factors", text: text, [table])]))
+        }
+        let fields = Factor.allCases.map {
+            FormField.checkbox($0.rawValue, $0.title, isOn: needed.contains($0), help: $0.meaning)
+        }
+        let form = FormView(
+            heading: "", action: .productGate, csrf: visit.session.csrfToken,
+            groups: [.init(title: "A draft has to be", fields: fields)], submit: "Save", isPart: true)
+        return .page(PageView(head, at: .products, [form]))
+    }
+}
+
+extension Factor {
+    var title: String { rawValue.prefix(1).uppercased() + rawValue.dropFirst() }
+}
+
+extension Product {
+    /// Empty for a published product, since that is what people expect.
+    var stateTags: [Tag] {
+        state == .published ? [] : [Tag(state.rawValue, state == .deprecated ? .warning : .neutral)]
+    }
+}

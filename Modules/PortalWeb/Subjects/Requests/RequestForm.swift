@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import Primitives
+internal import Tenancy
+
+// What asking for a topic and asking for a product have in common.
+extension PortalPages {
+    /// Stands in place of the form for an account without an application.
+    func firstApplicationPanel(in environment: String, returningTo back: PagePath) -> Panel {
+        let link = PageLink(
+            "Make an application, and come back", href(.newApplication, in: environment).with("next", back))
+        let text = "Access is given to an application, which logs in with a key of its own. You have none yet."
+        return Panel("Ask for access", text: text, link: link, [])
+    }
+
+    /// Leads to the request that `ask` makes.
+    func answerRequest(_ ask: () async throws -> ApprovalRequest) async throws -> PageAnswer {
+        do {
+            let request = try await ask()
+            return .seeOther(.request(request.id), request.state == .open ? .asked : .approved)
+        } catch TenancyRefusal.alreadyExists(let what, _) {
+            let message =
+                what == "access"
+                ? "it has this access already, for at least as long. To extend it, ask for a later date or for none"
+                : "its earlier request still waits for a decision"
+            throw TenancyRefusal.invalid(field: "application", message, validValue: "")
+        }
+    }
+}
+
+extension FormField {
+    /// For which application, what for, and until when.
+    static func request(among applications: [String], _ values: FormValues) -> [FormField] {
+        var until = FormField.text("expires", "Until", values, help: "Empty: until somebody ends it.")
+        until.input = "date"
+        return [
+            .choice("application", "For which application?", values["application"], applications.map { ($0, $0) }),
+            .long("purpose", "What for?", values, help: "For example: parcels are sent as soon as an order is paid."),
+            until,
+        ]
+    }
+}
+
+extension FormValues {
+    /// A date alone means the end of that day. Nil for a field that was left empty.
+    func endOfDay(_ name: String) throws -> Timestamp? {
+        try filled(name).map { day in
+            guard let end = Moment(day) else {
+                throw TenancyRefusal.invalid(field: name, "is not a date", validValue: "")
+            }
+            return end.timestamp
+        }
+    }
+}
