@@ -130,7 +130,7 @@ extension APIServer {
         return Created(try await key(with: settings))
     }
 
-    private func key(with settings: ReadySettings) async throws -> ApplicationKey {
+    func key(with settings: ReadySettings) async throws -> ApplicationKey {
         let (application, password) = (settings.application, settings.clientConfig["sasl.password"])
         let login = "\(application.user):\(password ?? ProgramSettings.passwordPlaceholder)"
         let registryURL = try await service.environment(application.environment).registryURL()
