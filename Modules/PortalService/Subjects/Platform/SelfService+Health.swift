@@ -17,7 +17,7 @@ extension SelfService {
     package func cluster(_ name: String?, for account: Account) async throws -> ClusterView {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
-        let examination = try await environment.surveys.findings.latest { await environment.findings() }
+        let examination = try await environment.survey(\.findings) { await environment.findings() }
         let health = environment.health
         let info = health.info
         return ClusterView(

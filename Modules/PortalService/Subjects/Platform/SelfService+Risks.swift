@@ -20,7 +20,7 @@ extension SelfService {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         try environment.requireAnswers()
-        return try await environment.surveys.risks.latest { try await findRisks(in: environment) }
+        return try await environment.survey(\.risks) { try await findRisks(in: environment) }
     }
 
     /// The topics that were used this month, the most important first.
@@ -29,7 +29,7 @@ extension SelfService {
     ) async throws -> Surveyed<[ImportantTopic]>? {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
-        var found = try await environment.surveys.use.latest { try await useOfTopics(in: environment.name) }
+        var found = try await environment.survey(\.use) { try await useOfTopics(in: environment.name) }
         found?.value.sort {
             ($0.weight(order), $0.weight(.traffic), $1.topic) > ($1.weight(order), $1.weight(.traffic), $0.topic)
         }
@@ -41,7 +41,7 @@ extension SelfService {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
         try environment.requireAnswers()
-        return try await environment.surveys.drift.latest { try await findDrift(in: environment) }
+        return try await environment.survey(\.drift) { try await findDrift(in: environment) }
     }
 
     private func findRisks(in environment: ClusterEnvironment) async throws -> RiskReport {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import PortalAPI
 package import Primitives
 
@@ -15,22 +16,35 @@ struct Surveys: Sendable {
     let risks = Survey<RiskReport>()
     let use = Survey<[ImportantTopic]>()
     let drift = Survey<[ApplicationRulesView]>()
+    let unused = Survey<[IdleThing]>()
 
     func stop() async {
         await findings.stop()
         await risks.stop()
         await use.stop()
         await drift.stop()
+        await unused.stop()
+    }
+}
+
+extension ClusterEnvironment {
+    /// Whether looking at all of its topics takes longer than a page may.
+    var isLarge: Bool { health.info.topicCount > 1_000 }
+
+    /// - Returns: nil while the first run takes longer than a request waits.
+    func survey<Value>(
+        _ survey: KeyPath<Surveys, Survey<Value>>, _ work: @escaping @Sendable () async throws -> Value
+    ) async throws -> Surveyed<Value>? {
+        try await surveys[keyPath: survey].latest(within: isLarge ? .zero : .milliseconds(70), work)
     }
 }
 
 /// Work that grows with a cluster, and that only runs while somebody asks for its result.
 ///
-/// A request begins the work anew and waits a moment. In a small cluster it so gets the present state, and in a large
-/// one the previous result.
+/// A request begins the work anew. In a small cluster it waits a moment and so gets the present state; in a large one it
+/// gets the previous result.
 actor Survey<Value: Sendable> {
-    /// How long a request waits if there is a recent result to fall back on, and if there is none.
-    private static var moment: Duration { .milliseconds(70) }
+    /// How long a request waits if there is no recent result to fall back on.
     private static var patience: Duration { .seconds(2) }
     private static var recentMilliseconds: Int64 { 60_000 }
 
@@ -38,13 +52,15 @@ actor Survey<Value: Sendable> {
     private var running: Task<Void, Never>?
     private var restsUntil = ContinuousClock.now
 
-    /// - Returns: nil while the first run takes longer than a request waits.
+    /// - Parameter moment: How long to wait if there is a recent result.
     /// - Throws: The error of the last run.
-    func latest(_ work: @escaping @Sendable () async throws -> Value) async throws -> Surveyed<Value>? {
+    func latest(within moment: Duration, _ work: @escaping @Sendable () async throws -> Value) async throws -> Surveyed<
+        Value
+    >? {
         if running == nil, restsUntil <= .now { running = Task { await run(work) } }
         if let running {
             let age = (try? last?.get()).map { Timestamp.now.rawValue - $0.at.rawValue } ?? .max
-            let wait = age < Self.recentMilliseconds ? Self.moment : Self.patience
+            let wait = age < Self.recentMilliseconds ? moment : Self.patience
             try await firstToEnd({ await running.value }, { try await Task.sleep(for: wait) })
         }
         return try last?.get()

@@ -53,22 +53,31 @@ extension SelfService {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account, only: tenant) }
         try await environment.probeIfSilent()
-        let (watched, contacts) = try await environment.usage.read { (try $0.watchedTime(), try $0.contacts(of: .all)) }
-        guard let watched else { return [] }
-        let census = Census(
-            watched: watched, contacts: contacts, groups: try await environment.admin.groupLag(),
-            environment: environment.name, tenants: tenants)
-        let subjects = try await environment.hasRegistry() ? try await environment.registry.subjects() : []
-        let (things, candidates) = try await store.read { rows in
-            (
-                try census.topics(rows) + census.groups(rows) + census.applications(rows),
-                try census.subjects(subjects, rows)
-            )
+        guard let watched = try await environment.usage.read({ try $0.watchedTime() }) else { return [] }
+        let look: @Sendable () async throws -> [IdleThing] = {
+            try await unusedThings(of: tenants, in: environment, watched: watched)
         }
-        let unreferenced = try await candidates.filter { $0.idleSeconds >= seconds }.mapConcurrently {
+        let surveyed = tenants == nil && environment.isLarge ? try await environment.survey(\.unused, look) : nil
+        let unused = if let surveyed { surveyed.value } else { try await look() }
+        let things = unused.filter { $0.idleSeconds >= seconds }
+        let unreferenced = try await things.filter { $0.kind == .subject }.mapConcurrently {
             try await environment.idleSubject($0, watched: watched)
         }
-        return (things + unreferenced.compactMap(\.self)).filter { $0.idleSeconds >= seconds }
+        return things.filter { $0.kind != .subject }
+            + unreferenced.compactMap(\.self).filter { $0.idleSeconds >= seconds }
+    }
+
+    /// What is not in use at this moment. Other schemas may still refer to the subjects among it.
+    private func unusedThings(
+        of tenants: Set<String>?, in environment: ClusterEnvironment, watched: WatchedTime
+    ) async throws -> [IdleThing] {
+        let census = Census(
+            watched: watched, contacts: try await environment.usage.read { try $0.contacts(of: .all) },
+            groups: try await environment.admin.groupLag(), environment: environment.name, tenants: tenants)
+        let subjects = try await environment.hasRegistry() ? try await environment.registry.subjects() : []
+        return try await store.read { rows in
+            try census.topics(rows) + census.groups(rows) + census.applications(rows) + census.subjects(subjects, rows)
+        }
     }
 }
 
