@@ -63,13 +63,14 @@ extension RequestView {
         guard let application, let operation else {
             return "topic \(topic), though: \((violations ?? []).joined(separator: "; "))"
         }
-        return "\(application) \(operation)s \(topic)" + (expires.map { " until \($0.text)" } ?? "")
+        return "\(application) \(operation)s \(product.map { "the product \($0)" } ?? topic)"
+            + (expires.map { " until \($0.text)" } ?? "")
     }
 
     fileprivate var document: JSONValue {
         [
             "id": .string(id), "environment": .string(environment), "state": .string(state.rawValue),
-            "topic": .string(topic),
+            "topic": .string(topic), "product": .optional(product),
             "application": .optional(application),
             "operation": .optional(operation?.rawValue), "expires": .optional(expires?.text),
             "violations": .strings(violations ?? []),
@@ -132,7 +133,7 @@ extension PortalCall {
     }
 }
 
-private struct RequestStateReport: Report {
+struct RequestStateReport: Report {
     let requests: [RequestState]
 
     var document: JSONValue {
