@@ -20,6 +20,8 @@ package struct SelfService: Sendable {
     let guesses = UseLimit(perSecond: 0.1, burst: 10)
     /// Limits failed sign-ins per email and per address. It is generous because many people may share an address.
     let failures = UseLimit(perSecond: 1, burst: 100)
+    /// Limits posts, replies and their edits per account.
+    let postings = UseLimit(perSecond: 0.5, burst: 200)
     let adoptionMemory = AdoptionMemory()
     let tokenUses = TokenUses()
     let linkMailing = LinkMailing()

@@ -11,13 +11,16 @@ extension Job {
             let names = try await worker.store.read {
                 try $0.rows.ids(Product.kind, where: "environment", is: environment.name)
             }
+            var fault: (any Error)?
             for name in names {
                 guard let product = try await worker.store.read({ try $0.find(Product.self, name) }),
                     product.state != .retired
                 else { continue }
-                try await worker.service.review(product)
+                fault = try await worker.service.review(product) ?? fault
                 try await PortalWorker.rest(afterHandling: 10 * (1 + product.topics.count))
             }
+            // The health of a cluster that does not answer says so already.
+            if let fault, environment.health.answers { throw fault }
         }
     }
 

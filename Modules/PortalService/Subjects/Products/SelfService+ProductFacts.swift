@@ -54,8 +54,9 @@ extension SelfService {
 
     /// Stores a product's factors, tells its owner and its readers what they should know, and repairs its grants.
     ///
-    /// While its cluster does not answer, the last assessment stays.
-    func review(_ product: Product) async throws {
+    /// - Returns: Why its cluster could not be asked, in which case the last assessment stays; otherwise nil.
+    @discardableResult
+    func review(_ product: Product) async throws -> (any Error)? {
         let sighting = try await look(at: product, for: nil)
         let decide: ChangeTerms.Decision<Bool> = { draft in
             guard try draft.find(Product.self, product.id) == product else { return true }
@@ -70,6 +71,7 @@ extension SelfService {
             return try decide(&draft) && draft.changes.isEmpty
         }
         while !isDone { isDone = try await provisioner.store.change(decide) }
+        return if case .failure(let fault) = sighting.facts { fault } else { nil }
     }
 }
 

@@ -39,7 +39,7 @@ extension PortalPages {
                 })
         }
         var sentences = ["\(holding.count) of \(factors.count) factors hold. The portal computes each of them."]
-        if !details.isCurrent { sentences.append("Its cluster does not answer now, so this is the last assessment.") }
+        if !details.isCurrent { sentences.append("Its cluster cannot be asked now, so this is the last assessment.") }
         let isReady = blocking.isEmpty && !product.topics.isEmpty
         if product.state == .draft {
             sentences.append(isReady ? "It is ready to be published." : "Only the team sees it until it is published.")
