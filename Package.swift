@@ -121,7 +121,7 @@ let modules: [Target] = [
         "ClusterControl", .off,
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "HashTreeCollections"]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
-    module("Groups", .on, ["Primitives"]),
+    module("Groups", .on, ["Primitives", "Text"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),

@@ -3,7 +3,7 @@
 public import Primitives
 
 /// An input to `GroupCoordinator.step`.
-public enum Event: Equatable, Sendable {
+public enum Event: Sendable {
     /// Every record of the partition has been replayed; from here on the coordinator serves.
     case loaded
     /// This node no longer leads the partition. Every pending request fails and all state is dropped.
@@ -18,6 +18,8 @@ public enum Event: Equatable, Sendable {
     case transactionEnded(ProducerID, committed: Bool)
     /// The topics do not exist any more.
     case topicsDeleted([String])
+    /// The metadata has changed. `topics` were created, grown or deleted since the previous view.
+    case clusterChanged(any ClusterView, topics: [String], hasOtherAccess: Bool)
     /// `nextDeadline` has come.
     case timePassed
 }

@@ -146,7 +146,7 @@ extension Group {
             let replacement = StaticReplacement(
                 token: token, instanceID: instance, former: former, currentID: newID, leaderBefore: leaderBefore,
                 supportsSkippingAssignment: request.supportsSkippingAssignment)
-            context.append([metadataRecord(assignments: assignments)], then: .staticMember(id, replacement))
+            context.append(metadataRecords(assignments: assignments), then: .staticMember(id, replacement))
             mayBeInLog = true
         case .stable:
             rebalanceOrCompleteJoin(&context)

@@ -11,7 +11,7 @@ extension Group {
         for token: RequestToken, _ context: inout StepContext
     ) {
         do throws(GroupRefusal) {
-            try validateCommit(request, isTransactional: producer != nil)
+            try validateCommit(request, isTransactional: producer != nil, in: context.cluster)
             try context.checkRoomForAppend()
         } catch {
             return context.reply(token, .commitOffsets(.failure(error)))
@@ -40,15 +40,16 @@ extension Group {
         context.append(records, in: producer.id, producer.epoch, then: .commitReply(token, results))
     }
 
-    private func validateCommit(_ request: OffsetCommitRequest, isTransactional: Bool) throws(GroupRefusal) {
+    private func validateCommit(_ request: OffsetCommitRequest, isTransactional: Bool, in cluster: any ClusterView)
+        throws(GroupRefusal)
+    {
         guard state != .dead else { throw .coordinatorNotAvailable }
+        if let modern { return try modern.validateCommit(request, isTransactional: isTransactional, in: cluster) }
         // A client that is not a member, such as an admin tool, may commit while the group is empty.
         if request.generation < .zero, state == .empty { return }
-        let isMember =
-            request.generation >= .zero || request.member.memberID != .unknown || request.member.instanceID != nil
         // Before KIP-447, a transactional commit carried no member or generation.
-        if isTransactional, !isMember { return }
-        guard isMember else { throw .unknownMember }
+        if isTransactional, !request.namesMember { return }
+        guard request.namesMember else { throw .unknownMember }
         try validate(request.member)
         guard request.generation == generation else { throw .illegalGeneration(current: generation) }
         // The member knows the new generation but not its assignment yet, so it cannot have consumed anything in it.
@@ -103,6 +104,7 @@ extension Group {
     }
 
     private func validateOffsetDelete() throws(GroupRefusal) {
+        guard type != .share else { throw .groupNotFound }
         switch state {
         case .dead: throw .groupNotFound
         case .empty: break
@@ -126,7 +128,7 @@ extension Group {
             case .offsetCommitted(_, let partition, _) where producer != nil:
                 if let producer { pendingOffsets.sent(partition, in: producer) }
             case .offsetCommitted(_, let partition, _), .offsetRemoved(_, let partition): offsets.sent(partition)
-            case .groupChanged, .groupRemoved: break
+            case .groupChanged, .groupRemoved, .modern: break
             }
         }
     }
@@ -155,6 +157,7 @@ extension Group {
 
     /// Gives the time from which an offset's retention counts; nil while no offset of the group may expire.
     private var retentionStart: ((CommittedOffset) -> Timestamp)? {
+        if let emptiedAt = modern?.header.emptiedAt { return { max(emptiedAt, $0.committedAt) } }
         guard protocolType != nil else { return { $0.committedAt } }
         switch state {
         case .empty:

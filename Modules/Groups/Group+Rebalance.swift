@@ -93,7 +93,7 @@ extension Group {
         subscribedTopics = currentSubscribedTopics()
         mayBeInLog = true
         // A failed append is harmless: after a failover the old generation reappears and its members time out.
-        context.append([metadataRecord(assignments: [:])], then: .nothing)
+        context.append(metadataRecords(assignments: [:]), then: .nothing)
     }
 
     /// Keeps the leader if it has rejoined, or else elects the first member that has. Returns false if none has.
@@ -165,5 +165,6 @@ extension Group {
         for memberID in pendingMembers.keys { forgetPending(memberID, &context) }
         context.timers.cancel(&rebalanceTimer)
         context.timers.cancel(&syncTimer)
+        modern?.dismiss(telling: refusal, &context)
     }
 }

@@ -65,7 +65,7 @@ extension Group {
             assigned[assignment.memberID] = assignment.bytes
         }
         mayBeInLog = true
-        context.append([metadataRecord(assignments: assigned)], then: .assignments(id, generation, assigned))
+        context.append(metadataRecords(assignments: assigned), then: .assignments(id, generation, assigned))
     }
 
     /// Completes the rebalance of `generation` once the append of its assignments has succeeded or failed.

@@ -2,14 +2,15 @@
 
 internal import Primitives
 
-/// A classic group: its members, the generation they agree on, and its committed offsets.
+/// A group: its committed offsets and its members. The members are those of the classic protocol, which agree on a
+/// generation, unless `modern` is set. Then the classic part stays empty.
 ///
 /// The usual sequence of states is `empty` → `preparingRebalance` → `completingRebalance` → `stable`. Both
 /// `completingRebalance` and `stable` can return to `preparingRebalance`, which leads to `empty` if no member is left.
 /// Only an `empty` group becomes `dead`, and it becomes `empty` again if its tombstone cannot be appended.
 struct Group: Sendable {
     let id: GroupID
-    private(set) var state = GroupState.empty
+    private(set) var state = State.empty
     var stateChangedAt: Timestamp
     /// Nil in a group that never had members: a simple group.
     var protocolType: String?
@@ -39,10 +40,18 @@ struct Group: Sendable {
     var rebalanceTimer: TimerHandle?
     var syncTimer: TimerHandle?
 
+    var modern: ModernGroup?
+    /// The records that the log has from this classic group's time as a consumer group.
+    var obsoleteKeys: Set<RecordKey> = []
+
     var offsets = GroupOffsets()
     var pendingOffsets = PendingOffsets()
     /// True once the log may hold a record of the group, so that removing it takes a tombstone.
     var mayBeInLog = false
+
+    enum State: Sendable {
+        case empty, preparingRebalance, completingRebalance, stable, dead
+    }
 
     struct PendingMember: Sendable {
         var timer: TimerHandle?
@@ -60,6 +69,26 @@ struct Group: Sendable {
 
     var usesConsumerProtocol: Bool { protocolType == ConsumerSubscription.protocolType }
 
+    var memberCount: Int { modern?.members.count ?? members.count }
+
+    /// The state that clients are shown.
+    var shownState: GroupState {
+        switch state {
+        case .empty: modern?.state ?? .empty
+        case .preparingRebalance: .preparingRebalance
+        case .completingRebalance: .completingRebalance
+        case .stable: .stable
+        case .dead: .dead
+        }
+    }
+
+    /// An empty classic group with this one's offsets.
+    var keepingOnlyOffsets: Group {
+        var rest = Group(id, at: .none)
+        (rest.offsets, rest.pendingOffsets, rest.mayBeInLog) = (offsets, pendingOffsets, true)
+        return rest
+    }
+
     var hasAllMembersJoined: Bool { members.count == awaitingJoinCount && pendingMembers.isEmpty }
 
     /// Whether the group has no members and nothing in the log, so that it can be dropped without a tombstone.
@@ -67,7 +96,7 @@ struct Group: Sendable {
         state == .empty && !mayBeInLog && pendingMembers.isEmpty && offsets.isEmpty && pendingOffsets.isEmpty
     }
 
-    mutating func enter(_ next: GroupState, at wall: Timestamp) {
+    mutating func enter(_ next: State, at wall: Timestamp) {
         let isLegal =
             switch (state, next) {
             case (.empty, .preparingRebalance), (.stable, .preparingRebalance),
@@ -235,11 +264,21 @@ struct Group: Sendable {
     }
 
     /// A consumer group whose subscriptions are unknown counts as subscribed to everything.
-    func isSubscribed(to topic: String) -> Bool { subscribedTopics?.contains(topic) ?? usesConsumerProtocol }
+    func isSubscribed(to topic: String) -> Bool {
+        modern?.isSubscribed(to: topic) ?? subscribedTopics?.contains(topic) ?? usesConsumerProtocol
+    }
 
     // MARK: Records and views
 
-    func metadataRecord(assignments: [MemberID: SharedBytes]) -> GroupRecord {
+    /// Tombstones for all records of a modern group with this id.
+    var modernTombstones: [GroupRecord] { (modern?.keysInLog ?? obsoleteKeys).sorted().map { $0.tombstone(in: id) } }
+
+    /// The records that store the classic membership.
+    func metadataRecords(assignments: [MemberID: SharedBytes]) -> [GroupRecord] {
+        modernTombstones + [metadataRecord(assignments: assignments)]
+    }
+
+    private func metadataRecord(assignments: [MemberID: SharedBytes]) -> GroupRecord {
         var described: [MemberMetadata] = []
         members.forEach { id, member in
             described.append(

@@ -30,6 +30,8 @@ extension GroupCoordinator {
         case .offsetRemoved(_, let partition):
             groups[id]?.offsets.settle(partition, nil, order: context.nextOrder(), isDurable: isDurable)
         case .groupChanged:
+            if isDurable { groups[id]?.obsoleteKeys = [] }
+        case .modern:
             break
         case .groupRemoved:
             guard let group = groups[id], group.state == .dead else { return }
@@ -38,6 +40,9 @@ extension GroupCoordinator {
             } else {
                 // The group becomes empty again and keeps its earlier timestamp.
                 groups[id]?.enter(.empty, at: group.stateChangedAt)
+                // The tombstones may be in the log nevertheless.
+                groups[id]?.modern?.unsaved.insert(.header)
+                groups[id]?.saveModern(&context)
             }
         }
     }
@@ -76,6 +81,10 @@ extension GroupCoordinator {
             groups[id]?.settle(assigned, of: generation, failure, &context)
         case .staticMember(let id, let replacement):
             groups[id]?.settle(replacement, failure, &context)
+        case .saved(let id):
+            groups[id]?.modern?.unsaved.endAppend(failure, &context)
+            // After a failure, the next request or timeout tries again.
+            if failure == nil { groups[id]?.saveModern(&context) }
         }
     }
 
@@ -86,10 +95,10 @@ extension GroupCoordinator {
         guard context.appends.count < context.limits.appendsInFlightMax else { return }
         var tombstones: [GroupRecord] = []
         for id in groups.keys {
-            guard let group = groups[id], group.state != .dead else { continue }
+            guard let group = groups[id], group.state != .dead, group.type != .share else { continue }
             let (expired, leavesNone) = group.expiredOffsets(at: context.wall, context.limits)
             context.counts.expiredOffsets += expired.count
-            if leavesNone, group.state == .empty, group.pendingMembers.isEmpty, group.mayBeInLog {
+            if leavesNone, group.shownState == .empty, group.pendingMembers.isEmpty, group.mayBeInLog {
                 tombstones += makeDead(id, removing: expired)
             } else {
                 tombstones += removeOffsets(expired, of: id)

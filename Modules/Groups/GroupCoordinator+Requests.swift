@@ -4,7 +4,10 @@ internal import Primitives
 
 extension GroupCoordinator {
     mutating func handleRequest(_ request: GroupRequest, for token: RequestToken) {
+        if maybeServeInModernGroup(request, for: token) { return }
         switch request {
+        case .modernHeartbeat(let request): heartbeat(request, for: token)
+        case .createShareGroup(let id): createShareGroup(id, for: token)
         case .join(let request): join(request, for: token)
         case .sync(let request): sync(request, for: token)
         case .heartbeat(let request): context.reply(token, .heartbeat(heartbeat(request)))
@@ -41,7 +44,7 @@ extension GroupCoordinator {
         try makeGroup(request.group)
     }
 
-    private mutating func makeGroup(_ id: GroupID) throws(GroupRefusal) {
+    mutating func makeGroup(_ id: GroupID) throws(GroupRefusal) {
         let capacity = context.limits.groupCountMax
         guard groups.count < capacity else { throw .tooManyGroups(capacity: capacity) }
         groups.insert(Group(id, at: context.wall), for: id)
@@ -106,6 +109,11 @@ extension GroupCoordinator {
 
     private func fetch(_ request: OffsetFetchRequest) -> FetchedOffsets {
         if let group = groups[request.group] {
+            do throws(GroupRefusal) {
+                try group.modern?.validateFetch(request)
+            } catch {
+                return FetchedOffsets(group: request.group, partitions: [], refusal: error)
+            }
             return FetchedOffsets(group: request.group, partitions: group.fetch(request), refusal: nil)
         }
         let none = request.partitions ?? []
@@ -131,6 +139,7 @@ extension GroupCoordinator {
                 group: id, refusal: .groupNotFound, state: .dead, protocolType: "", protocolName: "",
                 generation: .none, members: [])
         }
+        if let modern = group.modern { return modern.description(in: group.shownState, context) }
         let isStable = group.state == .stable
         var members: [MemberMetadata] = []
         group.members.forEach { _, member in
@@ -138,19 +147,21 @@ extension GroupCoordinator {
             members.append(member.described(subscription: subscription ?? .empty, assignment: member.assignment))
         }
         return GroupDescription(
-            group: id, refusal: nil, state: group.state, protocolType: group.protocolType ?? "",
+            group: id, refusal: nil, state: group.shownState, protocolType: group.protocolType ?? "",
             protocolName: isStable ? group.protocolName ?? "" : "", generation: group.generation, members: members)
     }
 
     private func list(_ request: ListRequest) -> [ListedGroup] {
         let types = Set(request.types.map(\.asFilter))
         let states = Set(request.states.map(\.asFilter))
-        guard types.isEmpty || types.contains(GroupType.classic.rawValue) else { return [] }
         var listed: [ListedGroup] = []
         groups.forEach { id, group in
-            guard states.isEmpty || states.contains(group.state.rawValue.lowercased()) else { return }
-            listed.append(
-                ListedGroup(group: id, protocolType: group.protocolType ?? "", state: group.state, type: .classic))
+            let state = group.shownState
+            guard types.isEmpty || types.contains(group.type.rawValue),
+                states.isEmpty || states.contains(state.rawValue.lowercased())
+            else { return }
+            let protocolType = group.modern?.protocolType ?? group.protocolType ?? ""
+            listed.append(ListedGroup(group: id, protocolType: protocolType, state: state, type: group.type))
         }
         return listed.sorted { $0.group < $1.group }
     }
@@ -175,7 +186,7 @@ extension GroupCoordinator {
     private mutating func bury(_ id: GroupID) throws(GroupRefusal) -> [GroupRecord] {
         guard let group = groups[id], group.state != .dead else { throw .groupNotFound }
         // An open transaction would bring the group's offsets back when it commits.
-        guard group.state == .empty, group.pendingOffsets.isEmpty else { throw .groupIsNotEmpty }
+        guard group.shownState == .empty, group.pendingOffsets.isEmpty else { throw .groupIsNotEmpty }
         guard group.mayBeInLog else {
             forgetMembership(of: id)
             return []
@@ -184,7 +195,8 @@ extension GroupCoordinator {
     }
 
     mutating func makeDead(_ id: GroupID, removing partitions: [TopicPartition]) -> [GroupRecord] {
-        let records = partitions.map { GroupRecord.offsetRemoved(id, $0) } + [.groupRemoved(id)]
+        let offsets = partitions.map { GroupRecord.offsetRemoved(id, $0) }
+        let records = offsets + (groups[id]?.modernTombstones ?? []) + [.groupRemoved(id)]
         groups[id]?.noteSent(records)
         groups[id]?.enter(.dead, at: context.wall)
         return records
@@ -253,6 +265,8 @@ extension GroupRequest {
         case .sync: .sync(.failure(refusal))
         case .heartbeat: .heartbeat(refusal)
         case .leave: .leave(.failure(refusal))
+        case .modernHeartbeat: .modernHeartbeat(.failure(refusal))
+        case .createShareGroup: .createShareGroup(refusal)
         case .commitOffsets, .commitTransactionalOffsets: .commitOffsets(.failure(refusal))
         case .fetchOffsets(let requests):
             .fetchOffsets(requests.map { FetchedOffsets(group: $0.group, partitions: [], refusal: refusal) })

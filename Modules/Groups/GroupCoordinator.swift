@@ -2,13 +2,13 @@
 
 public import Primitives
 
-/// Coordinates the consumer groups of one partition of `__consumer_offsets`: the classic group protocol and committed
-/// offsets, as Kafka 4 keeps them.
+/// Coordinates the groups of one partition of `__consumer_offsets`: the members of classic, consumer and share groups,
+/// and committed offsets.
 ///
 /// It does no I/O: events go in and effects come out. The driver calls `replay` for every record of the partition, then
 /// sends `.loaded`, requests, and finally `.resigned`. A reply is given only after its records are in the log, and an
 /// offset becomes visible once the log has acknowledged it.
-/// - SeeAlso: docs/decisions/0006-groups.md; KIP-62, KIP-134, KIP-211, KIP-345, KIP-394, KIP-814
+/// - SeeAlso: docs/decisions/0006-groups.md; KIP-62, KIP-134, KIP-211, KIP-345, KIP-394, KIP-814, KIP-848, KIP-932
 public struct GroupCoordinator: Sendable {
     enum Phase: Sendable {
         case loading
@@ -44,6 +44,7 @@ public struct GroupCoordinator: Sendable {
     public mutating func step(_ event: Event, at now: Instant, wall: Timestamp, into effects: inout [Effect]) {
         context.now = now
         context.wall = wall
+        context.matchBudget = context.limits.matchStepCountMax
         swap(&context.effects, &effects)
         handleEvent(event)
         swap(&context.effects, &effects)
@@ -63,6 +64,9 @@ public struct GroupCoordinator: Sendable {
         case .transactionEnded(let producer, let committed):
             if phase == .serving { endTransaction(of: producer, committed: committed) }
         case .topicsDeleted(let topics): topicsDisappeared(topics)
+        case .clusterChanged(let cluster, let topics, let hasOtherAccess):
+            context.cluster = cluster
+            clusterChanged(topics: topics, hasOtherAccess: hasOtherAccess)
         case .timePassed: passTime()
         }
     }
@@ -88,9 +92,21 @@ public struct GroupCoordinator: Sendable {
             groups[id]?.offsets.replay(partition, nil, order: context.nextOrder())
         case .groupChanged(_, let metadata):
             if !groups.contains(id) { groups.insert(Group(id, at: .none), for: id) }
+            groups[id]?.modern = nil
             groups[id]?.load(metadata)
         case .groupRemoved:
             forgetMembership(of: id)
+        case .modern(_, .header(nil)):
+            groups[id]?.modern = nil
+        case .modern(_, let part):
+            if groups[id]?.modern == nil, !part.isTombstone {
+                forgetMembership(of: id)
+                if !groups.contains(id) { groups.insert(Group(id, at: .none), for: id) }
+                // The header, which may come later, gives the type.
+                groups[id]?.modern = ModernGroup(id, type: .consumer)
+                groups[id]?.mayBeInLog = true
+            }
+            groups[id]?.modern?.replay(part)
         }
     }
 
@@ -106,6 +122,7 @@ public struct GroupCoordinator: Sendable {
         precondition(phase == .loading, "loaded while \(phase)")
         phase = .serving
         for id in groups.keys {
+            groups[id]?.modern?.resume(&context)
             guard let members = groups[id]?.members.keys, !members.isEmpty else { continue }
             for member in members { groups[id]?.restartSession(of: member, &context) }
             // The size limit was lowered. The members that rejoin first stay.
@@ -137,6 +154,7 @@ public struct GroupCoordinator: Sendable {
             groups.remove(id)
         }
         context.timers.cancel(&retentionTimer)
+        context.timers.cancel(&context.resolvingTimer)
         phase = .resigned
     }
 
@@ -145,10 +163,7 @@ public struct GroupCoordinator: Sendable {
         guard var group = groups.remove(id) else { return }
         group.dismiss(telling: .unknownMember, &context)
         guard !group.offsets.isEmpty || !group.pendingOffsets.isEmpty else { return }
-        var rest = Group(id, at: .none)
-        (rest.offsets, rest.pendingOffsets) = (group.offsets, group.pendingOffsets)
-        rest.mayBeInLog = true
-        groups.insert(rest, for: id)
+        groups.insert(group.keepingOnlyOffsets, for: id)
     }
 
     // MARK: Time
@@ -161,6 +176,15 @@ public struct GroupCoordinator: Sendable {
     private mutating func passTime() {
         while let due = context.timers.popDue(at: context.now) {
             switch due {
+            case .session(let id, let member) where groups[id]?.modern != nil:
+                groups[id]?.modern?.expire(member, by: \.sessionTimer, &context)
+                groups[id]?.saveModern(&context)
+            case .step(let id, let member):
+                groups[id]?.modern?.expire(member, by: \.stepTimer, &context)
+                groups[id]?.saveModern(&context)
+            case .resolving:
+                context.resolvingTimer = nil
+                resolveTopics()
             case .session(let id, let member):
                 groups[id]?.sessionExpired(member, &context)
                 forgetIfNothingIsLeft(of: id)
@@ -205,17 +229,20 @@ public struct GroupCoordinator: Sendable {
     /// All groups, sorted.
     public var groupIDs: [GroupID] { groups.keys.sorted() }
 
-    /// State and number of members of a group; nil for no such group.
-    public func summary(of group: GroupID) -> (state: GroupState, memberCount: Int)? {
-        groups[group].map { ($0.state, $0.members.count) }
+    /// State, number of members and type of a group; nil for no such group.
+    public func summary(of group: GroupID) -> (state: GroupState, memberCount: Int, type: GroupType)? {
+        groups[group].map { ($0.shownState, $0.memberCount, $0.type) }
     }
 }
 
 extension GroupCoordinator {
     /// The number of running timers, and of timers held by members, groups and the coordinator. They differ on a leak.
     package var timerCounts: (running: Int, owned: Int) {
-        var owned = retentionTimer == nil ? 0 : 1
+        var owned = (retentionTimer == nil ? 0 : 1) + (context.resolvingTimer == nil ? 0 : 1)
         groups.forEach { _, group in
+            group.modern?.members.forEach { _, member in
+                owned += (member.sessionTimer == nil ? 0 : 1) + (member.stepTimer == nil ? 0 : 1)
+            }
             owned += (group.rebalanceTimer == nil ? 0 : 1) + (group.syncTimer == nil ? 0 : 1)
             group.members.forEach { _, member in owned += member.sessionTimer == nil ? 0 : 1 }
             group.pendingMembers.forEach { _, pending in owned += pending.timer == nil ? 0 : 1 }
@@ -225,7 +252,10 @@ extension GroupCoordinator {
 
     /// Traps if a group's cached counts disagree with its members.
     package func checkInvariants() {
+        guard phase != .loading else { return }
         groups.forEach { id, group in
+            group.modern?.checkInvariants()
+            precondition(group.modern == nil || group.members.isEmpty, "\(id) has members of two kinds")
             var awaiting = 0
             var owing = 0
             var byteCount = 0

@@ -37,6 +37,8 @@ public struct GroupLimits: Sendable {
     public var appendsInFlightMax: Int = 10_000
     /// Tombstones per append when offsets expire or topics disappear, so that one batch stays small.
     public var tombstonesPerAppendMax: Int = 1_000
+    /// The steps of matching patterns with topics that one event may cause; about a millisecond.
+    public var matchStepCountMax: Int = 100_000
 
     public init() {}
 }

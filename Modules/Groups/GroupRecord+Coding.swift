@@ -5,7 +5,7 @@ public import Primitives
 /// One record of `__consumer_offsets`, as far as this version understands it.
 public enum DecodedGroupRecord: Equatable, Sendable {
     case record(GroupRecord)
-    /// A record type that is not supported (KIP-848 and share groups use 3 to 16). It stays in the log but is skipped.
+    /// A record that is not the group coordinator's, or is of a later version. It stays in the log but is skipped.
     case unknown(keyVersion: Int16)
 }
 
@@ -44,6 +44,8 @@ extension GroupRecord {
         case .groupRemoved(let group):
             Self.write(key: group, into: &key)
             return (key.shared, nil)
+        case .modern(let group, let record):
+            return record.encoded(in: group)
         }
     }
 
@@ -68,7 +70,9 @@ extension GroupRecord {
             guard let value else { return .record(.groupRemoved(group)) }
             return .record(.groupChanged(group, try GroupMetadata(decoding: value)))
         case 3...:
-            return .unknown(keyVersion: version)
+            guard let kind = ModernRecord.Kind(rawValue: version) else { return .unknown(keyVersion: version) }
+            let group = GroupID(try reader.readText(flexible: false))
+            return .record(.modern(group, try ModernRecord(kind, key: &reader, value: value)))
         default:
             throw DecodeError(.invalidValue(Int64(version)), at: 0)
         }

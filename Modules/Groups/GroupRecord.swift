@@ -14,11 +14,13 @@ public enum GroupRecord: Equatable, Sendable {
     case groupChanged(GroupID, GroupMetadata)
     /// Tombstone: the group has no members and no generation any more.
     case groupRemoved(GroupID)
+    /// A part of a consumer group or share group.
+    case modern(GroupID, ModernRecord)
 
     public var group: GroupID {
         switch self {
         case .offsetCommitted(let group, _, _), .offsetRemoved(let group, _), .groupChanged(let group, _),
-            .groupRemoved(let group):
+            .groupRemoved(let group), .modern(let group, _):
             group
         }
     }

@@ -50,6 +50,26 @@ public enum GroupRefusal: Error, Hashable, Sendable {
     case offsetMetadataTooLarge(limit: Int)
     /// The group still reads the topic (GROUP_SUBSCRIBED_TO_TOPIC).
     case groupSubscribedToTopic
+    /// The heartbeat breaks a rule of the protocol (INVALID_REQUEST).
+    case invalidHeartbeat(HeartbeatDefect)
+    /// The member must give up its partitions and join again (FENCED_MEMBER_EPOCH).
+    case fencedEpoch(current: MemberEpoch)
+    /// The member may try again with the epoch of its next heartbeat (STALE_MEMBER_EPOCH).
+    case staleEpoch(current: MemberEpoch)
+    /// A member that has not left holds the instance id (UNRELEASED_INSTANCE_ID).
+    case unreleasedInstance
+    /// The member asks for an assignor that the broker does not offer (UNSUPPORTED_ASSIGNOR).
+    case unsupportedAssignor(supported: [Assignor])
+    /// The pattern is not in the syntax of RE2 (INVALID_REGULAR_EXPRESSION).
+    case invalidPattern(reason: String)
+    /// Matching the pattern would take too long (INVALID_REGULAR_EXPRESSION).
+    case patternTooLarge
+    /// A group of this type has the id (GROUP_ID_NOT_FOUND).
+    case otherGroupType(GroupType)
+    /// The settings keep a classic group with members from becoming a consumer group (GROUP_ID_NOT_FOUND).
+    case upgradeIsDisabled
+    /// The classic group's assignor exchanges data that a consumer group would lose (GROUP_ID_NOT_FOUND).
+    case customAssignor
     /// The log refuses records of that size (UNKNOWN_SERVER_ERROR, as Kafka answers it).
     case recordsTooLarge
 }

@@ -94,22 +94,3 @@ extension [MemberProtocol] {
         return filter { names.insert($0.name).inserted }
     }
 }
-
-/// The part of the consumer protocol that every version begins with.
-enum ConsumerSubscription {
-    static let protocolType = "consumer"
-
-    /// Topics a consumer subscribes to, nil when the bytes are not a subscription.
-    static func topics(in metadata: SharedBytes) -> [String]? {
-        var reader = ByteReader(metadata)
-        do throws(DecodeError) {
-            guard try reader.readInt16() >= 0 else { return nil }
-            let count = try reader.readCount(flexible: false, elementByteCountMin: 2)
-            var topics: [String] = []
-            for _ in 0..<count { topics.append(try reader.readText(flexible: false)) }
-            return topics
-        } catch {
-            return nil
-        }
-    }
-}

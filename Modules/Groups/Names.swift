@@ -22,6 +22,18 @@ public struct GroupInstanceID: Name {
     public init(rawValue: String) { self.rawValue = rawValue }
 }
 
+/// The epoch of a consumer group or share group, or the one that a member has reached.
+public struct MemberEpoch: Number {
+    public let rawValue: Int32
+    @inlinable public init(rawValue: Int32) { self.rawValue = rawValue }
+    /// What a member sends to join.
+    public static let joining = MemberEpoch(0)
+    /// What a member sends to leave.
+    public static let leaving = MemberEpoch(-1)
+    /// What a static member sends to leave and keep its partitions until it returns.
+    public static let leavingStatic = MemberEpoch(-2)
+}
+
 /// Counts the completed rebalances of a group; −1 from a client outside any generation.
 public struct GenerationID: Number {
     public let rawValue: Int32

@@ -53,6 +53,14 @@ struct OrderedTable<Key: Hashable & Sendable, Value: Sendable>: Sendable {
         }
     }
 
+    mutating func updateEach(_ body: (inout Value) -> Void) {
+        for position in head..<slots.count {
+            guard var value = slots[position].value.take() else { continue }
+            body(&value)
+            slots[position].value = value
+        }
+    }
+
     func first(where matches: (Value) -> Bool) -> Key? {
         slots[head...].first { $0.value.map(matches) ?? false }?.key
     }

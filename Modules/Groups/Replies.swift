@@ -9,6 +9,8 @@ public enum GroupReply: Equatable, Sendable {
     case heartbeat(GroupRefusal?)
     /// One result for each member of the request, in its order; or one refusal for all.
     case leave(Result<[LeftMember], GroupRefusal>)
+    case modernHeartbeat(Result<HeartbeatAnswer, GroupRefusal>)
+    case createShareGroup(GroupRefusal?)
     /// One result for each partition of the request, in its order; or one refusal for all.
     case commitOffsets(Result<[PartitionResult], GroupRefusal>)
     /// One for each group of the request, in its order.
@@ -92,6 +94,9 @@ public struct GroupDescription: Equatable, Sendable {
     public let generation: GenerationID
     /// In the order they joined. `subscription` is empty unless the group is stable.
     public let members: [MemberMetadata]
+    public internal(set) var type = GroupType.classic
+    /// Nil for a classic group.
+    public internal(set) var modern: ModernDescription?
 }
 
 public struct ListedGroup: Equatable, Sendable {
@@ -106,16 +111,24 @@ public struct DeletedGroup: Equatable, Sendable {
     public let refusal: GroupRefusal?
 }
 
-/// The state of a classic group. The raw values are the names that Kafka's tools show.
+/// The state of a group. The raw values are the names that Kafka's tools show.
 public enum GroupState: String, Sendable, CaseIterable {
     case empty = "Empty"
     case preparingRebalance = "PreparingRebalance"
     case completingRebalance = "CompletingRebalance"
     case stable = "Stable"
     case dead = "Dead"
+    /// A consumer group waits for new targets.
+    case assigning = "Assigning"
+    /// Some members of a consumer group have not reached their targets.
+    case reconciling = "Reconciling"
 }
 
 /// The protocol a group speaks; the raw values are those of Kafka's tools.
 public enum GroupType: String, Sendable, CaseIterable {
     case classic = "classic"
+    /// KIP-848
+    case consumer = "consumer"
+    /// KIP-932
+    case share = "share"
 }

@@ -8,6 +8,9 @@ public enum GroupRequest: Equatable, Sendable {
     case sync(SyncRequest)
     case heartbeat(HeartbeatRequest)
     case leave(LeaveRequest)
+    case modernHeartbeat(ModernHeartbeat)
+    /// Makes an empty share group if the id is free. It is refused if the group has members or another type.
+    case createShareGroup(GroupID)
     case commitOffsets(OffsetCommitRequest)
     /// Answered with `.commitOffsets`.
     case commitTransactionalOffsets(TransactionalCommitRequest)
@@ -156,7 +159,7 @@ public struct OffsetCommitRequest: Equatable, Sendable {
     }
 
     public var group: GroupID
-    /// `.none` from a client that does not use group membership.
+    /// In a consumer group, the member's epoch. `.none` from a client that does not use group membership.
     public var generation: GenerationID
     public var member: MemberIdentity
     /// How long to keep the offsets (OffsetCommit 2 to 4); nil for the broker's retention.
@@ -173,6 +176,9 @@ public struct OffsetCommitRequest: Equatable, Sendable {
         self.retentionMilliseconds = retentionMilliseconds
         self.partitions = partitions
     }
+
+    /// False for an admin tool, and for a transactional commit from before KIP-447.
+    var namesMember: Bool { generation >= .zero || member.memberID != .unknown || member.instanceID != nil }
 }
 
 /// TxnOffsetCommit: offsets that take effect when the producer's transaction commits. The transaction coordinator has
@@ -207,6 +213,9 @@ public struct OffsetFetchRequest: Equatable, Sendable {
     public var partitions: [Partition]?
     /// Whether to withhold the offset of a partition for which an open transaction has a pending one (KIP-447).
     public var requiresStable: Bool
+    /// The member of a consumer group that asks, and its epoch (OffsetFetch 9); nil for any other client.
+    public var memberID: MemberID?
+    public var memberEpoch = MemberEpoch.leaving
 
     public init(group: GroupID, partitions: [Partition]?, requiresStable: Bool = false) {
         self.group = group

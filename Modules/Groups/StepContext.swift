@@ -7,6 +7,9 @@ enum Deadline: Sendable {
     case session(GroupID, MemberID)
     case rebalance(GroupID)
     case sync(GroupID)
+    /// A member of a modern group has not taken its next step.
+    case step(GroupID, MemberID)
+    case resolving
     case retentionCheck
 }
 
@@ -22,11 +25,13 @@ enum Continuation: Sendable {
     case assignments(GroupID, GenerationID, [MemberID: SharedBytes])
     /// The static member goes on under its new id, if it still waits for that.
     case staticMember(GroupID, StaticReplacement)
+    /// The changes of a modern group are in the log.
+    case saved(GroupID)
 
     /// Whether the requests that wait for this append are parked with the group's members.
     var isAboutMembers: Bool {
         switch self {
-        case .assignments, .staticMember: true
+        case .assignments, .staticMember, .saved: true
         case .nothing, .commitReply, .deleteOffsetsReply, .deleteGroupsReply: false
         }
     }
@@ -60,6 +65,12 @@ struct StepContext: Sendable {
     var timers = DeadlineHeap<Deadline>()
     var appends = OrderedTable<AppendTicket, PendingAppend>()
     var counts = GroupCounts()
+    var cluster: any ClusterView = FixedCluster()
+    /// What is left of `limits.matchStepCountMax` in this step.
+    var matchBudget = 0
+    /// The groups that have topics to look up, in the order of their turns.
+    var resolving = OrderedTable<GroupID, Void>()
+    var resolvingTimer: TimerHandle?
     private var lastTicket = AppendTicket(0)
     /// Numbers the offset records as they are replayed or acknowledged, to tell which of two is later in the log.
     private var lastOrder: Int64 = 0
@@ -106,9 +117,23 @@ struct StepContext: Sendable {
 
     func deadline(inMilliseconds milliseconds: Int64) -> Instant { now.advanced(byMilliseconds: milliseconds) }
 
-    /// `PREFIX-UUID`, as Kafka names members; the prefix is the instance id or the client id, cut at 255 bytes.
+    mutating func resolveLater(_ group: GroupID) {
+        if !resolving.contains(group) { resolving.insert((), for: group) }
+        scheduleResolving()
+    }
+
+    /// Leaves the shard to its other work for a moment before the next turn.
+    mutating func scheduleResolving() {
+        if resolving.isEmpty { return timers.cancel(&resolvingTimer) }
+        if resolvingTimer == nil { timers.set(&resolvingTimer, to: deadline(inMilliseconds: 3), for: .resolving) }
+    }
+
     mutating func makeMemberID(for request: JoinRequest) -> MemberID {
-        let prefix = request.member.instanceID?.rawValue ?? request.clientID
+        makeMemberID(prefix: request.member.instanceID?.rawValue ?? request.clientID)
+    }
+
+    /// `PREFIX-UUID`, as Kafka names members. The prefix is cut at 255 bytes.
+    mutating func makeMemberID(prefix: String) -> MemberID {
         let short = prefix.utf8.count <= 255 ? prefix : String(decoding: prefix.utf8.prefix(255), as: UTF8.self)
         let high = entropy.next() & 0xffff_ffff_ffff_0fff | 0x4000
         let low = entropy.next() & 0x3fff_ffff_ffff_ffff | 0x8000_0000_0000_0000

@@ -15,7 +15,7 @@ extension GroupRefusal {
         case .notCoordinator: .notCoordinator
         case .coordinatorNotAvailable, .tooManyGroups, .tooManyAppendsInFlight: .coordinatorNotAvailable
         case .invalidGroupID: .invalidGroupID
-        case .groupNotFound: .groupIDNotFound
+        case .groupNotFound, .otherGroupType, .upgradeIsDisabled, .customAssignor: .groupIDNotFound
         case .groupIsNotEmpty: .nonEmptyGroup
         case .invalidSessionTimeout: .invalidSessionTimeout
         case .memberIDRequired: .memberIDRequired
@@ -25,7 +25,12 @@ extension GroupRefusal {
         case .rebalanceInProgress: .rebalanceInProgress
         case .inconsistentProtocol: .inconsistentGroupProtocol
         case .groupIsFull, .tooManyPendingMembers: .groupMaxSizeReached
-        case .tooManyProtocols, .groupMetadataTooLarge, .textTooLong: .invalidRequest
+        case .tooManyProtocols, .groupMetadataTooLarge, .textTooLong, .invalidHeartbeat: .invalidRequest
+        case .fencedEpoch: .fencedMemberEpoch
+        case .staleEpoch: .staleMemberEpoch
+        case .unreleasedInstance: .unreleasedInstanceID
+        case .unsupportedAssignor: .unsupportedAssignor
+        case .invalidPattern, .patternTooLarge: .invalidRegularExpression
         case .offsetMetadataTooLarge: .offsetMetadataTooLarge
         case .commitTooLarge: .invalidCommitOffsetSize
         case .groupSubscribedToTopic: .groupSubscribedToTopic

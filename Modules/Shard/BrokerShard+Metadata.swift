@@ -67,6 +67,7 @@ extension BrokerShard {
             partition.settings = PartitionSettings(configs, topic: partition.topic)
         }
         maintainSoon(reconfigured.map(\.id))
+        tellGroups(of: publication.delta)
         for topic in publication.delta.removedTopics { remove(topic) }
         if !publication.delta.brokers.isEmpty {
             reassignLed(with: Set(publication.delta.brokers))

@@ -31,7 +31,7 @@ struct Arguments {
         return value
     }
 
-    private func word(_ index: Int) throws -> String {
+    func word(_ index: Int) throws -> String {
         guard positional.indices.contains(index) else { throw BadCommand("too few words: \(positional)") }
         return positional[index]
     }
@@ -72,8 +72,28 @@ struct Arguments {
         }
     }
 
-    func request(_ verb: String, member: (String) -> MemberID) throws -> GroupRequest {
+    func apply(to settings: inout ModernSettings) throws {
+        for (key, value) in named.sorted(by: { $0.key < $1.key }) {
+            guard let number = Int32(value) else { throw BadCommand("\(key)=\(value)") }
+            switch key {
+            case "interval": settings.assignmentIntervalMilliseconds = number
+            case "members": settings.memberCountMax = Int(number)
+            case "upgrade": settings.allowsUpgrade = number != 0
+            case "downgrade": settings.allowsDowngrade = number != 0
+            default: throw BadCommand("no such setting: \(key)")
+            }
+        }
+    }
+
+    func request(_ verb: String, in cluster: FixedCluster, member: (String) -> MemberID) throws -> GroupRequest {
         switch verb {
+        case "beat": .modernHeartbeat(try beat(.consumer, cluster, member))
+        case "share": .modernHeartbeat(try beat(.share, cluster, member))
+        case "create-share": .createShareGroup(try group())
+        case "commit-in-transaction":
+            .commitTransactionalOffsets(
+                TransactionalCommitRequest(
+                    producerID: ProducerID(1), producerEpoch: ProducerEpoch(0), offsets: try commit(member)))
         case "join": .join(try join(member))
         case "sync": .sync(try sync(member))
         case "heartbeat":
@@ -111,17 +131,40 @@ struct Arguments {
         return MemberIdentity(.unknown, instanceID: GroupInstanceID(String(name.dropFirst("instance:".count))))
     }
 
+    /// `beat GROUP MEMBER EPOCH [topics=A,B] [pattern=TEXT] [owns=A-0,A-1] [assignor=NAME] [user=NAME]`
+    private func beat(_ type: GroupType, _ cluster: FixedCluster, _ member: (String) -> MemberID) throws
+        -> ModernHeartbeat
+    {
+        var beat = ModernHeartbeat(
+            group: try group(), type: type, member: identity(try word(1), member),
+            epoch: MemberEpoch(Int32(try integer(at: 2))))
+        beat.clientID = "client"
+        beat.principals = list("user")
+        beat.topics = named["topics"].map { _ in list("topics") }
+        (beat.pattern, beat.assignor) = (named["pattern"], named["assignor"])
+        if beat.epoch == .joining { beat.rebalanceTimeoutMilliseconds = integer("rebalance", or: 20_000) }
+        if beat.epoch == .joining || named["owns"] != nil {
+            beat.owned = try list("owns").map(partition).map {
+                PartitionID(topic: cluster.topic(named: $0.topic)?.id ?? .zero, index: $0.partition)
+            }
+        }
+        return beat
+    }
+
     /// `join GROUP CLIENT [as=MEMBER] [protocols=NAME:METADATA,…] [version=JOINGROUP_VERSION]`
     private func join(_ member: (String) -> MemberID) throws -> JoinRequest {
         let version: Int = integer("version", or: 9)
         let offered = named["protocols"] == nil ? ["range:t"] : list("protocols")
+        // `topics=A,B [owns=A-0]` stands for the subscription of a cooperative consumer.
+        let cooperative = ClassicBytes.subscription(to: list("topics"), owning: try list("owns").map(partition))
         return JoinRequest(
             group: try group(), member: identity(named["as"] ?? "-", member), clientID: try word(1),
             clientHost: "/127.0.0.1", sessionTimeoutMilliseconds: integer("session", or: 10_000),
             rebalanceTimeoutMilliseconds: integer("rebalance", or: 60_000), protocolType: named["type"] ?? "consumer",
             protocols: offered.map { offer in
                 let parts = offer.split(separator: ":", maxSplits: 1).map(String.init)
-                return MemberProtocol(name: parts[0], metadata: subscription(parts.count > 1 ? parts[1] : ""))
+                let metadata = named["topics"] == nil ? subscription(parts.count > 1 ? parts[1] : "") : cooperative
+                return MemberProtocol(name: parts[0], metadata: metadata)
             },
             requiresKnownMemberID: version >= 4, supportsSkippingAssignment: version >= 9)
     }
@@ -141,14 +184,17 @@ struct Arguments {
         return writer.shared
     }
 
-    /// `sync GROUP MEMBER gen=N [assign=MEMBER:TEXT,…]`
+    /// `sync GROUP MEMBER gen=N [assign=MEMBER:TEXT,…]`, where the text `+A-0+A-1` is a consumer's assignment.
     private func sync(_ member: (String) -> MemberID) throws -> SyncRequest {
         SyncRequest(
             group: try group(), generation: generation, member: identity(try word(1), member),
             protocolType: named["type"], protocolName: named["protocol"],
-            assignments: list("assign").map { assignment in
+            assignments: try list("assign").map { assignment in
                 let parts = assignment.split(separator: ":", maxSplits: 1).map(String.init)
-                return SyncRequest.Assignment(member(parts[0]), SharedBytes(parts.count > 1 ? parts[1] : ""))
+                let text = parts.count > 1 ? parts[1] : ""
+                guard text.hasPrefix("+") else { return SyncRequest.Assignment(member(parts[0]), SharedBytes(text)) }
+                let partitions = try text.split(separator: "+").map { try partition(String($0)) }
+                return SyncRequest.Assignment(member(parts[0]), ClassicBytes.assignment(of: partitions))
             })
     }
 
@@ -174,7 +220,10 @@ struct Arguments {
             OffsetFetchRequest.Partition(try partition($0), topicID: TopicID(high: 0, low: id))
         }
         return try word(0).split(separator: ",").map {
-            OffsetFetchRequest(group: GroupID(String($0)), partitions: partitions.isEmpty ? nil : partitions)
+            var fetch = OffsetFetchRequest(
+                group: GroupID(String($0)), partitions: partitions.isEmpty ? nil : partitions)
+            (fetch.memberID, fetch.memberEpoch) = (named["as"].map { MemberID($0) }, MemberEpoch(generation.rawValue))
+            return fetch
         }
     }
 

@@ -9,6 +9,8 @@ import Primitives
 struct Transcript {
     private var coordinator: GroupCoordinator
     private var limits = GroupLimits()
+    private var cluster = FixedCluster()
+    private var topicCount: UInt64 = 0
     private var entropy = Entropy(seed: 7)
     private var now = Instant(nanoseconds: 0)
     private var effects: [Effect] = []
@@ -34,6 +36,13 @@ struct Transcript {
         let arguments = try Arguments(words)
         switch verb {
         case "limits": try restart(with: arguments)
+        case "settings":
+            try arguments.apply(to: &cluster.settings)
+            step(.clusterChanged(cluster, topics: [], hasOtherAccess: false))
+        case "topic": try setTopic(arguments)
+        case "hide":
+            cluster.hiddenTopics[try arguments.word(0)] = Set(arguments.positional.dropFirst())
+            step(.clusterChanged(cluster, topics: [], hasOtherAccess: true))
         case "wait": try wait(arguments)
         case "hold": isHolding = true
         case "release": isHolding = false; drainLog()
@@ -50,8 +59,17 @@ struct Transcript {
 
     private mutating func ask(_ verb: String, _ arguments: Arguments) throws {
         lastToken = lastToken.next
-        let request = try arguments.request(verb, member: { ids[$0] ?? MemberID($0) })
+        let request = try arguments.request(verb, in: cluster, member: { ids[$0] ?? MemberID($0) })
         step(.requested(lastToken, request))
+    }
+
+    /// `topic NAME COUNT` creates or grows a topic, and deletes it if the count is 0.
+    private mutating func setTopic(_ arguments: Arguments) throws {
+        let (name, count) = (try arguments.word(0), Int(try arguments.integer(at: 1)))
+        topicCount += 1
+        let id = cluster.topic(named: name)?.id ?? TopicID(high: 1, low: topicCount)
+        cluster.setTopic(name, to: count == 0 ? nil : (id, count))
+        step(.clusterChanged(cluster, topics: [name], hasOtherAccess: false))
     }
 
     // MARK: Time and log
@@ -83,7 +101,12 @@ struct Transcript {
     private mutating func acknowledge() {
         guard !waiting.isEmpty else { return trace.append("nothing waits") }
         let (records, ticket) = waiting.removeFirst()
-        log += records
+        for (key, value) in records.map({ $0.encoded() }) {
+            guard case .record(let decoded) = try? GroupRecord.decode(key: key, value: value) else {
+                preconditionFailure("one of \(records) cannot be read back")
+            }
+            log.append(decoded)
+        }
         step(.appended(ticket))
     }
 
@@ -112,6 +135,7 @@ struct Transcript {
         waiting = []
         coordinator = GroupCoordinator(limits: limits, entropy: entropy.split())
         for record in log { coordinator.replay(record) }
+        step(.clusterChanged(cluster, topics: [], hasOtherAccess: false))
         step(.loaded)
     }
 
@@ -137,6 +161,8 @@ struct Transcript {
             return "offset \(group) \(partition) removed"
         case .groupRemoved(let group):
             return "group \(group) removed"
+        case .modern(let group, let part):
+            return "group \(group) \(describe(part))"
         case .groupChanged(let group, let metadata):
             var members: [String] = []
             for member in metadata.members {
@@ -149,6 +175,27 @@ struct Transcript {
         }
     }
 
+    private mutating func describe(_ part: ModernRecord) -> String {
+        switch part {
+        case .header(nil): return "header removed"
+        case .header(let header?): return "\(header.type) epoch \(header.epoch), assigned in \(header.assignmentEpoch)"
+        case .profile(let member, nil): return "\(name(member)) profile removed"
+        case .progress(let member, nil): return "\(name(member)) progress removed"
+        case .profile(let member, let profile?):
+            let wanted = profile.subscription.topics.sorted() + [profile.subscription.pattern].compactMap(\.self)
+            return "\(name(member))\(profile.classic == nil ? "" : " (classic)") wants \(wanted.joined(separator: " "))"
+        case .progress(let member, let progress?):
+            let revoking = progress.revoking.isEmpty ? "" : " revoking \(describe(progress.revoking.map(\.partition)))"
+            return "\(name(member)) epoch \(progress.epoch) target \(describe(progress.target)) "
+                + "assigned \(describe(progress.assigned.map(\.partition)))\(revoking)"
+        }
+    }
+
+    /// A deleted topic is called `gone`.
+    private func describe(_ partitions: [PartitionID]) -> String {
+        "[" + partitions.map { "\(cluster.topic($0.topic)?.name ?? "gone")-\($0.index)" }.joined(separator: " ") + "]"
+    }
+
     private func describe(_ committed: CommittedOffset) -> String {
         let epoch = committed.leaderEpoch == .none ? "" : "@\(committed.leaderEpoch)"
         let remark = committed.metadata.isEmpty ? "" : " \"\(committed.metadata)\""
@@ -156,8 +203,12 @@ struct Transcript {
         return "\(committed.offset)\(epoch)\(remark)\(expiry)"
     }
 
+    /// Shows a consumer's assignment by its partitions, and other bytes as text.
     private func text(_ bytes: SharedBytes) -> String {
-        String(decoding: bytes.array.map { (33..<127).contains($0) ? $0 : UInt8(ascii: ".") }, as: UTF8.self)
+        if let partitions = ClassicBytes.partitions(inAssignment: bytes) {
+            return partitions.map { "\($0)" }.joined(separator: "+")
+        }
+        return String(decoding: bytes.array.map { (33..<127).contains($0) ? $0 : UInt8(ascii: ".") }, as: UTF8.self)
     }
 
     private mutating func describe(_ refusal: GroupRefusal) -> String {
@@ -174,6 +225,11 @@ struct Transcript {
         case .sync(.failure(let refusal)): return "sync refused: \(describe(refusal))"
         case .heartbeat(nil): return "heartbeat ok"
         case .heartbeat(let refusal?): return "heartbeat refused: \(describe(refusal))"
+        case .modernHeartbeat(.failure(let refusal)): return "beat refused: \(describe(refusal))"
+        case .modernHeartbeat(.success(let answer)):
+            let assignment = answer.assignment.map { " reads \(describe($0))" } ?? ""
+            return "\(name(answer.memberID)) epoch \(answer.epoch)\(assignment), next in \(answer.intervalMilliseconds)"
+        case .createShareGroup(let refusal): return "share group \(refusal.map { "refused: \($0)" } ?? "is empty")"
         case .leave(.failure(let refusal)): return "leave refused: \(describe(refusal))"
         case .leave(.success(let left)):
             var members: [String] = []
@@ -225,6 +281,14 @@ struct Transcript {
 
     private mutating func describe(_ group: GroupDescription) -> String {
         var members: [String] = []
+        if let modern = group.modern {
+            for member in modern.members {
+                let topics = member.assignment.flatMap { topic in topic.partitions.map { "\(topic.name)-\($0)" } }
+                members.append("\(name(member.memberID))@\(member.epoch)=\(topics.joined(separator: "+"))")
+            }
+            return "\(group.group) \(group.state.rawValue) \(group.type)/\(modern.assignor) epoch \(modern.epoch) "
+                + "members [\(members.joined(separator: " "))]"
+        }
         for member in group.members {
             members.append("\(name(member.memberID)):\(text(member.subscription))=\(text(member.assignment))")
         }

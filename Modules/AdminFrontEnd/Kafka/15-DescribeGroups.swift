@@ -10,15 +10,7 @@ internal import Shard
 
 extension BrokerShard {
     func describeGroups(_ request: DescribeGroupsRequest, _ context: RequestContext) {
-        askGroups(
-            request.groups.uniqued { $0 }.map { GroupID($0) }, { .describe($0) },
-            { reply in
-                guard case .describe(let found) = reply else {
-                    preconditionFailure("a describe was answered with \(reply)")
-                }
-                return found
-            }
-        ) { [self] descriptions in
+        describeGroups(named: request.groups) { [self] descriptions in
             var response = DescribeGroupsResponse()
             response.groups = descriptions.map { description in
                 var group = DescribeGroupsResponse.DescribedGroup(description, version: context.version)
@@ -37,7 +29,17 @@ extension DescribeGroupsResponse.DescribedGroup {
     fileprivate init(_ group: GroupDescription, version: Int16) {
         self.init()
         groupID = group.group.rawValue
-        groupState = group.state.rawValue
+        // Kafka describes only classic groups here. A client from before version 6 may know no other API, so it is also
+        // shown consumer groups, in the words of the classic protocol.
+        guard group.type == .classic || group.type == .consumer && version < 6 else {
+            groupState = GroupState.dead.rawValue
+            guard version >= 6 else { return }
+            errorCode = ErrorCode.groupIDNotFound.rawValue
+            errorMessage = "group '\(group.group)' is not a classic group"
+            return
+        }
+        let isMoving = group.state == .assigning || group.state == .reconciling
+        groupState = (isMoving ? .preparingRebalance : group.state).rawValue
         protocolType = group.protocolType
         protocolData = group.protocolName
         members = group.members.map {

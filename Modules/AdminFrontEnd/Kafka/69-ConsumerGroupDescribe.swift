@@ -1,12 +1,62 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
+internal import Groups
 internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Primitives
 internal import Shard
 
 extension BrokerShard {
     func consumerGroupDescribe(_ request: ConsumerGroupDescribeRequest, _ context: RequestContext) {
-        respond(request.refusal(.unsupportedVersion, version: context.version), to: context)
+        let client = context.connection.client
+        describeGroups(named: request.groupIDs) { [self] descriptions in
+            var response = ConsumerGroupDescribeResponse()
+            response.groups = descriptions.map { description in
+                var group = ConsumerGroupDescribeResponse.DescribedGroup()
+                group.groupID = description.group.rawValue
+                do throws(DescriptionRefusal) {
+                    let details = try details(of: description, .consumer, for: client)
+                    group.groupState = description.state.rawValue
+                    group.groupEpoch = details.epoch.rawValue
+                    group.assignmentEpoch = details.assignmentEpoch.rawValue
+                    group.assignorName = details.assignor.rawValue
+                    group.members = details.members.map(ConsumerGroupDescribeResponse.Member.init)
+                    if request.includeAuthorizedOperations {
+                        group.authorizedOperations = authorizedOperations(of: client, on: .group, group.groupID)
+                    }
+                } catch {
+                    (group.errorCode, group.errorMessage) = (error.code.rawValue, error.message)
+                }
+                return group
+            }
+            respond(response, to: context)
+        }
+    }
+}
+
+extension ConsumerGroupDescribeResponse.Member {
+    fileprivate init(_ member: ModernDescription.Member) {
+        self.init()
+        memberID = member.memberID.rawValue
+        rackID = member.rackID
+        memberEpoch = member.epoch.rawValue
+        clientID = member.clientID
+        clientHost = member.clientHost
+        subscribedTopicNames = member.topics
+        subscribedTopicRegex = member.pattern
+        instanceID = member.instanceID?.rawValue
+        memberType = member.isClassic ? 0 : 1
+        assignment.topicPartitions = member.assignment.map {
+            var topic = ConsumerGroupDescribeResponse.TopicPartitions()
+            (topic.topicID, topic.topicName, topic.partitions) = ($0.id, $0.name, $0.partitions.map(\.rawValue))
+            return topic
+        }
+        targetAssignment.topicPartitions = member.target.map {
+            var topic = ConsumerGroupDescribeResponse.TargetPartitions()
+            (topic.topicID, topic.topicName, topic.partitions) = ($0.id, $0.name, $0.partitions.map(\.rawValue))
+            return topic
+        }
     }
 }

@@ -1,12 +1,54 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
+internal import Groups
 internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Primitives
 internal import Shard
 
 extension BrokerShard {
     func shareGroupDescribe(_ request: ShareGroupDescribeRequest, _ context: RequestContext) {
-        respond(request.refusal(.unsupportedVersion, version: context.version), to: context)
+        let client = context.connection.client
+        describeGroups(named: request.groupIDs) { [self] descriptions in
+            var response = ShareGroupDescribeResponse()
+            response.groups = descriptions.map { description in
+                var group = ShareGroupDescribeResponse.DescribedGroup()
+                group.groupID = description.group.rawValue
+                do throws(DescriptionRefusal) {
+                    let details = try details(of: description, .share, for: client)
+                    group.groupState = description.state.rawValue
+                    group.groupEpoch = details.epoch.rawValue
+                    group.assignmentEpoch = details.assignmentEpoch.rawValue
+                    group.assignorName = details.assignor.rawValue
+                    group.members = details.members.map(ShareGroupDescribeResponse.Member.init)
+                    if request.includeAuthorizedOperations {
+                        group.authorizedOperations = authorizedOperations(of: client, on: .group, group.groupID)
+                    }
+                } catch {
+                    (group.errorCode, group.errorMessage) = (error.code.rawValue, error.message)
+                }
+                return group
+            }
+            respond(response, to: context)
+        }
+    }
+}
+
+extension ShareGroupDescribeResponse.Member {
+    fileprivate init(_ member: ModernDescription.Member) {
+        self.init()
+        memberID = member.memberID.rawValue
+        rackID = member.rackID
+        memberEpoch = member.epoch.rawValue
+        clientID = member.clientID
+        clientHost = member.clientHost
+        subscribedTopicNames = member.topics
+        assignment.topicPartitions = member.assignment.map {
+            var topic = ShareGroupDescribeResponse.TopicPartitions()
+            (topic.topicID, topic.topicName, topic.partitions) = ($0.id, $0.name, $0.partitions.map(\.rawValue))
+            return topic
+        }
     }
 }

@@ -89,8 +89,12 @@ extension BrokerShard {
                     return wanted(topic.partitionIndexes, of: name, topic.topicID)
                 }.uniqued(on: \.partition)
             }
-            return Groups.OffsetFetchRequest(
+            var fetch = Groups.OffsetFetchRequest(
                 group: GroupID(group.groupID), partitions: partitions, requiresStable: request.requireStable)
+            if let member = group.memberID, group.memberEpoch >= 0 {
+                (fetch.memberID, fetch.memberEpoch) = (MemberID(member), MemberEpoch(group.memberEpoch))
+            }
+            return fetch
         }
     }
 

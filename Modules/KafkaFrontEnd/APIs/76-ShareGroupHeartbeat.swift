@@ -1,10 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Groups
 internal import KafkaProtocol
+internal import Primitives
 internal import Shard
 
 extension BrokerShard {
     func shareGroupHeartbeat(_ request: ShareGroupHeartbeatRequest, _ context: RequestContext) {
-        respond(request.refusal(.unsupportedVersion, version: context.version), to: context)
+        guard !request.memberID.isEmpty else {
+            return respond(request.refusal(.invalidRequest, version: context.version), to: context)
+        }
+        var heartbeat = ModernHeartbeat(
+            group: GroupID(request.groupID), type: .share, member: MemberIdentity(MemberID(request.memberID)),
+            epoch: MemberEpoch(request.memberEpoch))
+        heartbeat.rackID = request.rackID
+        heartbeat.topics = request.subscribedTopicNames
+        submit(heartbeat, context) { [self] result in
+            var response = ShareGroupHeartbeatResponse()
+            switch result {
+            case .failure(let refusal):
+                (response.errorCode, response.errorMessage) = (refusal.code.rawValue, refusal.message)
+            case .success(let answer):
+                response.memberID = answer.memberID.rawValue
+                response.memberEpoch = answer.epoch.rawValue
+                response.heartbeatIntervalMs = answer.intervalMilliseconds
+                response.assignment = answer.assignment.map { partitions in
+                    var assignment = ShareGroupHeartbeatResponse.Assignment()
+                    assignment.topicPartitions = partitions.byTopic.map {
+                        var topic = ShareGroupHeartbeatResponse.TopicPartitions()
+                        (topic.topicID, topic.partitions) = $0
+                        return topic
+                    }
+                    return assignment
+                }
+            }
+            respond(response, to: context)
+        }
     }
 }

@@ -28,6 +28,7 @@ extension GroupCoordinator: DrivenCoordinator {
     }
 
     package static func beginServing(_ driver: GroupCoordinatorDriver) {
+        driver.step(.clusterChanged(PublishedCluster(driver.shard), topics: [], hasOtherAccess: false))
         driver.step(.loaded)
         driver.forgetDeletedTopics()
         driver.shard.lossReports.becomeDue()
