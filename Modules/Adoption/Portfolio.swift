@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Ledger
+public import Tenancy
+public import Usage
+
+/// A use case with what its applications did in the last 30 days.
+public struct ObservedUseCase: Hashable, Sendable {
+    public struct Application: Hashable, Sendable {
+        public let name: String
+        public let entries: [RecentUsage.Entry]
+        /// The part of its cost that this use case bears.
+        public let cost: Int64
+        /// The other use cases that bear a part.
+        public let sharedWith: [String]
+    }
+
+    public let declared: UseCase
+    public let applications: [Application]
+    /// The products that it has read, sorted. Drafts are among them: see `products(for:)`.
+    let products: [AdoptionFacts.Product]
+    public let lastUsedOn: Day?
+    public let hasProductionTraffic: Bool
+    /// Of the 30 days, in minor units.
+    public let cost: Int64
+    /// The place of an idea among all ideas, from 1; nil for any other stage.
+    public fileprivate(set) var rank: Int?
+
+    public var hasTraffic: Bool { lastUsedOn != nil }
+    public var costPerYear: Int64 { cost.perYear }
+    /// The hoped value a year; 0 if none is declared.
+    public var hope: Int64 { declared.value?.amountPerYear ?? 0 }
+    /// What ideas are ranked by. An effort that nobody has estimated counts as medium.
+    public var hopePerMonthOfWork: Int64 { hope / (declared.effort ?? .medium).monthCount }
+
+    public func products(for onlooker: Onlooker) -> [String] { products.filter(onlooker.sees).map(\.name) }
+
+    fileprivate init(_ useCase: UseCase, _ applications: [Application], products: [String: [AdoptionFacts.Product]]) {
+        let used = applications.flatMap(\.entries).filter(\.hasTraffic)
+        let read = used.filter { $0.readOn != nil }.flatMap { products[$0.topicRowID] ?? [] }
+        (declared, self.applications) = (useCase, applications)
+        self.products = Set(read).sorted { $0.name < $1.name }
+        lastUsedOn = used.flatMap { [$0.writtenOn?.upperBound, $0.readOn?.upperBound] }.compactMap(\.self).max()
+        hasProductionTraffic = Set(used.map(\.environment)).contains(where: AdoptionFacts.isProduction)
+        cost = applications.reduce(0) { $0 + $1.cost }
+    }
+}
+
+/// Use cases in the order in which a manager reads them.
+public struct Portfolio: Sendable {
+    /// The most value for the least effort first.
+    public let ideas: [ObservedUseCase]
+    /// Pilots and use cases in production, the greatest hope first.
+    public let running: [ObservedUseCase]
+    public let ended: [ObservedUseCase]
+    public let currency: Currency
+
+    public var all: [ObservedUseCase] { running + ideas + ended }
+
+    /// - Parameter useCases: Sorted by name. They include all use cases of each of their tenants.
+    public init(_ useCases: [UseCase], usage: RecentUsage, products: [AdoptionFacts.Product]) {
+        var served: [String: [UseCase]] = [:]
+        for useCase in useCases {
+            for name in useCase.applications { served[name, default: []].append(useCase) }
+        }
+        let (bearers, byTopic) = (served.mapValues(Self.bearers), products.byTopic)
+        let observed = useCases.map { useCase in
+            let applications = useCase.applications.map { name in
+                let names = bearers[name] ?? []
+                let shares = usage.cost(ofApplication: name).spread(over: names.map { _ in 1 })
+                return ObservedUseCase.Application(
+                    name: name, entries: usage.entries(ofApplication: name),
+                    cost: names.firstIndex(of: useCase.name).map { shares[$0] } ?? 0,
+                    sharedWith: names.filter { $0 != useCase.name })
+            }
+            return ObservedUseCase(useCase, applications, products: byTopic)
+        }
+        var ideas = observed.filter { $0.declared.stage == .idea }
+            .sorted { $0.hopePerMonthOfWork > $1.hopePerMonthOfWork }
+        for index in ideas.indices { ideas[index].rank = index + 1 }
+        self.ideas = ideas
+        running = observed.filter(\.declared.stage.isRunning).sorted { $0.hope > $1.hope }
+        ended = observed.filter { $0.declared.stage == .ended }
+        currency = usage.currency
+    }
+
+    /// The use cases that bear an application's cost in equal parts. An idea must not make a running use case look
+    /// cheaper, so ideas and ended use cases bear it only if no running one names the application.
+    private static func bearers(among served: [UseCase]) -> [String] {
+        let running = served.filter(\.stage.isRunning)
+        return (running.isEmpty ? served : running).map(\.name)
+    }
+}
+
+extension Int64 {
+    /// What an amount of 30 days comes to in a year.
+    public var perYear: Int64 { Int64(clamping: Int128(self) * 365 / Int128(RecentUsage.dayCount)) }
+}
