@@ -106,8 +106,11 @@ public struct AdoptionFacts: Sendable {
 
     /// How many facts there are, which is what the work of a report grows with.
     public var count: Int {
-        [usage.entries.count, teams.count, topics.count, products.count, useCases.count, requests.count, questions.count]
-            .reduce(0, +)
+        [
+            usage.entries.count, teams.count, topics.count, products.count, useCases.count, requests.count,
+            questions.count,
+        ]
+        .reduce(0, +)
     }
 
     /// The first day whose usage any report has seen.

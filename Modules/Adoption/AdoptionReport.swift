@@ -45,7 +45,8 @@ public struct AdoptionReport: Sendable {
         stage = standings.organisationStage
         next = stage.next.map { next in
             let count = standings.lackingCount(for: next)
-            return "\(count) more \(count == 1 ? "team has" : "teams have") to reach stage \(next.rawValue), \(next.name)."
+            return
+                "\(count) more \(count == 1 ? "team has" : "teams have") to reach stage \(next.rawValue), \(next.name)."
         }
         goals = facts.goals.map { GoalProgress($0, at: readings[$0.figure]?.value, on: today) }
         readiness = analysis.readiness(leadTimes: leadTimes, goals: goals)
@@ -81,7 +82,8 @@ extension Analysis {
             return FigureReading(Int64(standings.organisationStage.rawValue), teams)
         case .links:
             let links = network.links.map {
-                Evidence(kind: .tenant, name: $0.from, note: "read by \($0.to)", quantity: Quantity($0.byteCount, .bytes))
+                Evidence(
+                    kind: .tenant, name: $0.from, note: "read by \($0.to)", quantity: Quantity($0.byteCount, .bytes))
             }
             return FigureReading(counting: links)
         case .value:
@@ -92,7 +94,8 @@ extension Analysis {
             }
             return FigureReading(portfolio.running.reduce(0) { $0 + $1.hope }, hopes)
         case .products:
-            return FigureReading(counting: facts.products.filter(\.isPublished).map { Evidence(kind: .product, name: $0.name) })
+            return FigureReading(
+                counting: facts.products.filter(\.isPublished).map { Evidence(kind: .product, name: $0.name) })
         case .useCases:
             return FigureReading(
                 counting: portfolio.running.filter(\.declared.stage.isInProduction).evidence(\.hasProductionTraffic))

@@ -37,6 +37,8 @@ struct Analysis {
 
     /// One fact for each tenant with traffic.
     func teams(isPrivate: Bool = false, _ holds: (AdoptionFacts.Team) -> Bool) -> [Evidence] {
-        activeTeams.map { Evidence(kind: .tenant, name: $0.name, holds: holds($0), parties: isPrivate ? [$0.name] : nil) }
+        activeTeams.map {
+            Evidence(kind: .tenant, name: $0.name, holds: holds($0), parties: isPrivate ? [$0.name] : nil)
+        }
     }
 }

@@ -11,6 +11,9 @@ internal import TopicLog
 /// Usage cannot be told now.
 public struct UsageUnavailable: Error, CustomStringConvertible {
     public let reason: String
+
+    public init(reason: String) { self.reason = reason }
+
     public var description: String { "usage is not known yet: \(reason)" }
 }
 

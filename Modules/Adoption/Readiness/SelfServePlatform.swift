@@ -66,7 +66,8 @@ extension Analysis {
                 replicas(\.replicaCount, atLeast: 3)),
             ReadinessCheck(
                 "in-sync-topics", "Critical topics take writes only with two replicas", atLeast: 100,
-                advice: "Set min.insync.replicas to 2.", replicas({ min($0.inSyncCountMin, $0.replicaCount) }, atLeast: 2)),
+                advice: "Set min.insync.replicas to 2.",
+                replicas({ min($0.inSyncCountMin, $0.replicaCount) }, atLeast: 2)),
             ReadinessCheck(
                 "keyed-topics", "Topics are used only by applications of teams", atLeast: 90,
                 advice: "Give each client an application, whose key and access the portal then manages.", keyed),
@@ -81,7 +82,9 @@ extension Analysis {
     private var criticalTopics: [AdoptionFacts.Topic] {
         let applications = portfolio.running.filter { $0.declared.stage == .critical }.flatMap(\.applications)
         let used = Set(applications.flatMap(\.entries).filter(\.hasTraffic).map(\.topicRowID))
-        return facts.topics.filter { ($0.hasObjective || used.contains($0.id)) && AdoptionFacts.isProduction($0.environment) }
+        return facts.topics.filter {
+            ($0.hasObjective || used.contains($0.id)) && AdoptionFacts.isProduction($0.environment)
+        }
     }
 }
 

@@ -76,7 +76,8 @@ extension Analysis {
             guard isJudged ?? (milliseconds > dayCount * Day.milliseconds) else { return nil }
             let decider = request.decider.isEmpty ? "the platform team" : request.decider
             return Evidence(
-                kind: .tenant, name: request.tenant, note: "\(isJudged == nil ? "still waits for" : "asked") \(decider)",
+                kind: .tenant, name: request.tenant,
+                note: "\(isJudged == nil ? "still waits for" : "asked") \(decider)",
                 quantity: Quantity(milliseconds / 1_000, .seconds), parties: [request.tenant, request.decider])
         }
         return waits.judged(withinDays: dayCount)

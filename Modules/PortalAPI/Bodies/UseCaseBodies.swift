@@ -63,7 +63,7 @@ package struct UseCaseChange: APIBody {
     package static let rules: [String: JSONValue] = ["description": .text(1_000)]
 }
 
-/// A use case with what was observed in the last 30 days.
+/// A use case with what was observed in the last 30 days. The answer to a change has no observed members.
 package struct UseCaseView: APIBody {
     package var name, tenant, description: String
     package var stage: UseCase.Stage
@@ -73,8 +73,8 @@ package struct UseCaseView: APIBody {
     package var currency: Currency
     package var minorDigits: Int
     /// The products that its applications have read.
-    package var products: [String] = []
-    package var hasTraffic = false
+    package var products: [String]?
+    package var hasTraffic: Bool?
     /// The last day on which one of its applications has written or read.
     package var lastUsed: Day?
     /// Of the last 30 days, and at that pace of a year. Only for members and for accounts that see all costs.

@@ -20,6 +20,9 @@ extension JSONValue {
         case let choice as any Choice: return ["type": "string", "enum": .array(type(of: choice).words)]
         case is String, is any TextCodable: return ["type": "string"]
         case is Moment: return ["type": "string", "examples": ["2027-12-31", "2027-12-31T18:00:00Z"]]
+        case let member as any NullableMember:
+            guard let content = member.content else { preconditionFailure("null as example") }
+            return schema(of: content, isRequest: isRequest, withRules: withRules).orNull
         case is Bool: return ["type": "boolean"]
         case is any BinaryInteger: return ["type": "integer"]
         case is Double: return ["type": "number"]

@@ -1,8 +1,146 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Adoption
 import ArgumentParser
+import PortalAPI
+import Text
+import Usage
 
 struct AdoptionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "adoption", abstract: "How far the organisation and each team have come.")
+        commandName: "adoption", abstract: "Shows how far the organisation and each tenant have come.",
+        discussion: """
+            EXAMPLES:
+              myelin adoption
+              myelin adoption facts owned-topics
+            """,
+        subcommands: [AdoptionShow.self, AdoptionFactList.self, AdoptionSetGoal.self, AdoptionRemoveGoal.self],
+        defaultSubcommand: AdoptionShow.self)
+}
+
+struct AdoptionShow: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "show", abstract: "Shows the stages, the figures, the goals and the readiness.",
+        discussion: """
+            EXAMPLES:
+              myelin adoption show --output json
+            """)
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let adoption: Verbatim<AdoptionView> = try await portal.call(PortalCall(.get, "adoption"))
+        try context.show(adoption, as: outputOptions.output)
+    }
+}
+
+struct AdoptionFactList: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "facts", abstract: "Lists the facts behind a figure or a readiness check.",
+        discussion: """
+            EXAMPLES:
+              myelin adoption facts links
+              myelin adoption facts validated-topics
+            """)
+
+    @Argument(help: "A figure or a check, as myelin adoption names them.")
+    var name: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let name = name.lowercased()
+        let kind = AdoptionFigure(rawValue: name) == nil ? "checks" : "figures"
+        let listing = Listing<EvidenceView>(
+            name: "facts", rows: try await portal.list("adoption", kind, name), whenEmpty: "no facts that you may see")
+        try context.show(listing, as: outputOptions.output)
+    }
+}
+
+struct AdoptionSetGoal: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "set-goal", abstract: "Binds a goal to a figure. For the platform's administrators.",
+        discussion: """
+            EXAMPLES:
+              myelin adoption set-goal links 20 --by 2030-06-30
+              myelin adoption set-goal first-record 4h --by 2030-06-30 --purpose "A first record on the first day"
+            """)
+
+    @Argument(help: "The figure, as myelin adoption names it.", transform: AdoptionFigure.init(typed:))
+    var figure: AdoptionFigure
+
+    @Argument(help: "A number, a percentage, an amount of money or a time such as 4h, as the figure needs.")
+    var target: String
+
+    @Option(
+        help: ArgumentHelp("The day by which the target should be reached.", valueName: "date"),
+        transform: { text in
+            guard let day = Day(text) else { throw ValidationError("it has to be a date such as 2030-06-30") }
+            return day
+        })
+    var by: Day
+
+    @Option(help: "Why it matters.")
+    var purpose: String?
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let number: Int64? =
+            switch figure.unit {
+            case .money: try await portal.money().amount(target)
+            case .seconds: SecondsArgument(argument: target).map { $0.milliseconds / 1_000 }
+            case .count, .percent, .stage, .bytes: Int64(target.filter { $0 != "%" && !$0.isWhitespace })
+            }
+        guard let number else {
+            throw Failure.usage(
+                "'\(target)' is not \(figure.unit == .seconds ? "a time such as 4h" : "a whole number")")
+        }
+        let body = NewGoal(target: number, by: by, purpose: purpose)
+        let goal: Verbatim<GoalView> = try await portal.call(
+            PortalCall(.put, "adoption", "goals", figure.rawValue, body: body))
+        try context.show(
+            Sentence("set the goal of \(figure.rawValue): \(goal.state.rawValue)", goal.document),
+            as: outputOptions.output)
+    }
+}
+
+struct AdoptionRemoveGoal: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "remove-goal", abstract: "Removes the goal of a figure. For the platform's administrators.",
+        discussion: """
+            EXAMPLES:
+              myelin adoption remove-goal links
+            """)
+
+    @Argument(help: "The figure, as myelin adoption names it.", transform: AdoptionFigure.init(typed:))
+    var figure: AdoptionFigure
+
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await PortalChange(
+            verb: ("remove", "removed"), object: "the goal of \(figure.rawValue)",
+            call: PortalCall(.delete, "adoption", "goals", figure.rawValue),
+            fields: ["figure": .string(figure.rawValue)]
+        ).perform(confirmation, at: portal, as: outputOptions.output, in: context)
+    }
+}
+
+extension AdoptionFigure {
+    fileprivate init(typed text: String) throws {
+        guard let figure = Self(rawValue: text.lowercased()) else {
+            throw ValidationError("it has to be one of \(Self.allCases.map(\.rawValue).joined(separator: ", "))")
+        }
+        self = figure
+    }
 }

@@ -37,6 +37,9 @@ extension PriceBookView: Tabular, Priced {
 }
 
 extension PortalSession {
+    /// The currency in which the portal takes amounts.
+    func money() async throws -> Money { try await call(PortalCall(.get, "prices"), as: PriceBookView.self).money }
+
     /// Refuses accounts that may not change the books, so that they learn it before a question and in a dry run.
     func priceBookToChange() async throws -> PriceBookView {
         guard try await call(PortalCall(.get, "me"), as: Me.self).isPlatformAdmin else {

@@ -17,8 +17,10 @@ struct UsageRound: Sendable {
 }
 
 extension SelfService {
-    /// From memory; nil until the job's first round. The caller checks access.
-    var recentUsage: RecentUsage? { costMetrics.recent.withLock { $0?.usage } }
+    /// Nil until the job's first round.
+    var usageRound: UsageRound? { costMetrics.recent.withLock { $0 } }
+    /// From memory. The caller checks access.
+    var recentUsage: RecentUsage? { usageRound?.usage }
 
     /// Reads the index, for the topics and the applications of one tenant. The caller checks access.
     func recentUsage(ofTenant tenant: String) async throws -> RecentUsage {

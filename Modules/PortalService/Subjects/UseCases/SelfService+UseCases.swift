@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Ledger
+internal import Primitives
 package import Tenancy
 
 extension SelfService {
@@ -20,6 +22,9 @@ extension SelfService {
     package func deleteUseCase(_ name: String, by account: Account) async throws {
         try await store.change { try $0.deleteUseCase(name, by: account) }
     }
+
+    /// That of all open months, in which use cases state their value.
+    package func currency() async throws -> Currency { try await store.read { try $0.books(at: .now).currency } }
 
     package func useCase(_ name: String, editableBy account: Account) async throws -> UseCase {
         try await store.read { try $0.useCase(name, editableBy: account) }

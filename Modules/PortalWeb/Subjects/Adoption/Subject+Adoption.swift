@@ -1,10 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import Adoption
+internal import PortalService
+
 extension Subject {
     /// How far the organisation and each team have come.
-    static let adoption = Subject()
+    static let adoption = Subject(
+        routes: \.adoptionRoutes,
+        pages: { $0.adoptionPages + $0.evidencePages },
+        contents: [StageLadder.self, NetworkPicture.self, ReadinessGrid.self, MonthCurves.self],
+        styles: [PackageResources.adoption_css],
+        scripts: [PackageResources.network_js],
+        jobs: [.adoption, .adoptionSettings])
 }
 
 extension PagePath {
     static let adoption = PagePath("adoption")
+    static func figure(_ name: String) -> PagePath { PagePath("adoption", "figures", name) }
+    static func figure(_ figure: AdoptionFigure) -> PagePath { .figure(figure.rawValue) }
+    static func goal(_ figure: String) -> PagePath { PagePath("adoption", "figures", figure, "goal") }
+    static func removeGoal(_ figure: String) -> PagePath { PagePath("adoption", "figures", figure, "remove-goal") }
+    static func check(_ name: String) -> PagePath { PagePath("adoption", "checks", name) }
 }

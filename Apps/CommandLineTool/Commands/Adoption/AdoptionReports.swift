@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Adoption
+import PortalAPI
+import Usage
+
+extension AdoptionView: Tabular, Priced {
+    func lines(on terminal: Terminal) -> [String] {
+        var facts = Facts()
+        facts.add("stage", Cell(Quantity.Unit.stage.text(Int64(stage))))
+        if let next = next.value { facts.add("next", Cell(next)) }
+        facts.add("period", "\(from) to \(to)")
+        if let cost, let useCaseCost {
+            facts.add("cost", "\(money.text(cost)), of which use cases \(money.text(useCaseCost))")
+        }
+        let teams = tenants.map {
+            [Cell($0.tenant), Cell(Quantity.Unit.stage.text(Int64($0.stage))), Cell($0.next.value ?? "")]
+        }
+        return .sections(
+            facts.lines(on: terminal),
+            Table([.text("FIGURE"), .number("NOW"), .text("GOAL")], figures.map(cells(of:))).section(on: terminal),
+            Table([.text("TENANT"), .text("STAGE"), .text("NEXT")], teams).section(on: terminal),
+            Table([.text("CATEGORY"), .number("SCORE"), .text("CHECKS THAT DO NOT HOLD")], readiness.map(\.cells))
+                .section(on: terminal), warnings.asWarnings)
+    }
+
+    private func cells(of figure: FigureView) -> [Cell] {
+        func text(_ number: Int64) -> String { figure.unit == .money ? money.text(number) : figure.unit.text(number) }
+        let goal = goals.first { $0.figure == figure.figure }.map {
+            Cell(
+                "\(text($0.target)) by \($0.by): \($0.state.rawValue)",
+                $0.state == .behind || $0.state == .missed ? .warning : .plain)
+        }
+        return [Cell(figure.figure.rawValue), Cell(figure.value.map(text) ?? "no facts"), goal ?? Cell("")]
+    }
+}
+
+extension AdoptionView.Category {
+    fileprivate var cells: [Cell] {
+        [
+            Cell(category), Cell(score.value.map { "\(Int(($0 * 100).rounded())) %" } ?? "no facts"),
+            Cell(checks.filter { $0.holds.value == false }.map(\.name).joined(separator: ", ")),
+        ]
+    }
+}
+
+extension EvidenceView: TableRow {
+    static var columns: [Column] { [.text("NAME"), .text("COUNTS"), .number("VALUE"), .text("DETAIL")] }
+
+    var cells: [Cell] {
+        [
+            Cell(title ?? name), holds == false ? Cell("no", .warning) : Cell("yes"),
+            Cell(value.flatMap { unit?.text($0) } ?? ""), Cell(note),
+        ]
+    }
+}
+
+extension Quantity.Unit {
+    fileprivate func text(_ number: Int64) -> String {
+        switch self {
+        case .count: Units.count(number)
+        case .money: "\(number) minor units"
+        case .percent: "\(number) %"
+        case .stage: "\(number) \(AdoptionStage(rawValue: Int(number))?.name ?? "")"
+        case .seconds: Units.duration(milliseconds: number * 1_000)
+        case .bytes: Units.bytes(number)
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminClient
+internal import AdminProtocol
+internal import Adoption
+internal import Ledger
+internal import PortalAPI
+internal import SchemaRegistry
+internal import Synchronization
+internal import Tables
+internal import Tenancy
+internal import WireProtocol
+
+extension Job {
+    /// Computes the adoption after each round of `Job.recentUsage`, which follows the reports and the rows.
+    package static let adoption = Job { worker in
+        var watch = AdoptionWatch(service: worker.service)
+        await worker.repeating("adoption", seconds: 1) { try await watch.look() }
+    }
+
+    /// Asks the clusters about the topics that adoption judges, so that a slow cluster does not delay the report.
+    package static let adoptionSettings = Job.inEachEnvironment { worker, environment in
+        var done: Int?
+        await worker.repeating("adoption's topics", seconds: 1) {
+            guard let round = worker.service.usageRound, round.number != done, environment.health.answers else {
+                return
+            }
+            let names = try await worker.store.read { try $0.judgedTopics(in: environment.name, round.usage) }
+            let settings = try await environment.settings(ofTopics: names)
+            worker.service.adoptionMemory.settings.withLock { $0[environment.name] = settings }
+            done = round.number
+            try await PortalWorker.rest(afterHandling: names.count)
+        }
+    }
+}
+
+private struct AdoptionWatch {
+    let service: SelfService
+    private var seen: (usageNumber: Int, settings: [String: [String: AdoptionFacts.TopicSettings]])?
+    /// A portal stores a month when its own figures have changed. Two portals that disagree so do not take turns.
+    private var stored: (month: AdoptionMonth, at: ContinuousClock.Instant)?
+
+    init(service: SelfService) { self.service = service }
+
+    mutating func look() async throws {
+        let settings = service.adoptionMemory.settings.withLock { $0 }
+        // A report without the settings of a cluster that is about to tell them would show lower stages.
+        let isComplete = service.environments.allSatisfy { settings[$0.name] != nil || !$0.health.answers }
+        guard let usage = service.usageRound, isComplete || isOverdue,
+            usage.number != seen?.usageNumber || settings != seen?.settings
+        else { return }
+        let round = try await service.computeAdoption(from: usage)
+        service.adoptionMemory.latest.withLock { $0 = round }
+        try await keep(round.report)
+        seen = (usage.number, settings)
+        try await PortalWorker.rest(afterHandling: round.size)
+    }
+
+    private let start = ContinuousClock.now
+    private var isOverdue: Bool { start + .seconds(15) < .now }
+
+    /// The curve begins with the first tenant that has traffic.
+    private mutating func keep(_ report: AdoptionReport) async throws {
+        let (month, leadTimes) = (report.runningMonth, Array(report.newLeadTimes.prefix(PortalWorker.batchCount)))
+        guard month[.activeTeams] != 0 || report.months.count > 1 else { return }
+        let isDue = stored.map { month.differs(from: $0.month) || $0.at + .seconds(3_600) < .now } ?? true
+        guard isDue || !leadTimes.isEmpty else { return }
+        try await service.store.change { try $0.note(month, leadTimes) }
+        stored = (month, .now)
+    }
+}
+
+extension StoredRows {
+    /// The topics that have traffic or an objective.
+    fileprivate func judgedTopics(in environment: String, _ usage: RecentUsage) throws -> Set<String> {
+        let prefix = OwnedTopic.id(environment, "")
+        let bound = try rows.ids(TopicObjectives.kind).filter { $0.hasPrefix(prefix) }
+        let used = usage.entries.filter { $0.hasTraffic && $0.environment == environment }
+        return Set(bound.map { String($0.dropFirst(prefix.count)) } + used.map(\.topic))
+    }
+}
+
+extension ClusterEnvironment {
+    /// Leaves out the topics that no longer exist.
+    fileprivate func settings(ofTopics names: Set<String>) async throws -> [String: AdoptionFacts.TopicSettings] {
+        let wanted = SchemaValidation.off.settings(for: .value).keys + ["min.insync.replicas"]
+        var found: [String: AdoptionFacts.TopicSettings] = [:]
+        var rest = names.sorted()[...]
+        while !rest.isEmpty {
+            let batch = Array(rest.prefix(PortalWorker.batchCount))
+            rest = rest.dropFirst(batch.count)
+            let replicas = Dictionary(try await admin.topics(batch).map { ($0.name, Int($0.replicationFactor)) }) { $1 }
+            for topic in try await admin.describeConfigs(batch.map { .topic($0) }, names: wanted) {
+                guard topic.error == nil, let replicaCount = replicas[topic.resource.name] else { continue }
+                let values = Dictionary(topic.entries.map { ($0.name, $0.value ?? "") }) { $1 }
+                found[topic.resource.name] = AdoptionFacts.TopicSettings(
+                    isValidated: SchemaValidation(of: .value, in: values) != .off, replicaCount: replicaCount,
+                    inSyncCountMin: values["min.insync.replicas"].flatMap { Int($0) } ?? 1)
+            }
+        }
+        return found
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Adoption
+internal import Primitives
+internal import Synchronization
+internal import Tables
+package import Tenancy
+package import Usage
+internal import UsageStore
+
+extension SelfService {
+    /// Up to this many facts are quick to compute for each page.
+    private static let freshSizeMax = 300
+
+    /// For every account. The caller shows only what the onlooker may see.
+    ///
+    /// In a small organisation the report has every change of the rows; in a large one it can be minutes old.
+    package func adoption(for account: Account) async throws -> (report: AdoptionReport, onlooker: Onlooker) {
+        var round = try await firstAdoptionRound()
+        let (position, onlooker) = try await store.read { (try $0.rows.position(), try Onlooker(account, in: $0)) }
+        if round.size <= Self.freshSizeMax, round.position != position, let usageRound {
+            round = try await computeAdoption(from: usageRound)
+        }
+        return (round.report, onlooker)
+    }
+
+    /// Sentences that say which usage a report lacks.
+    package func warnings(about report: AdoptionReport) async throws -> [String] {
+        try await warnings(about: report.days, includesEstimates: false)
+    }
+
+    /// The stored goals beside the figures of a report, so that a goal shows at once in a large organisation too.
+    package func goals(in report: AdoptionReport) async throws -> [GoalProgress] {
+        let goals = try await store.read { rows in
+            try AdoptionFigure.allCases.compactMap { try rows.find(Goal.self, $0.rawValue) }
+        }
+        return goals.map { GoalProgress($0, at: report[$0.figure].value, on: Day(.now)) }
+    }
+
+    package func setGoal(
+        for figure: AdoptionFigure, target: Int64, due: Day, purpose: String, by account: Account
+    ) async throws -> GoalProgress {
+        try account.checkIsPlatformAdmin()
+        let value = try await adoption(for: account).report[figure].value
+        let goal = try await store.change {
+            try $0.setGoal(for: figure, target: target, due: due, purpose: purpose, from: value, by: account)
+        }
+        return GoalProgress(goal, at: value, on: Day(.now))
+    }
+
+    package func deleteGoal(for figure: AdoptionFigure, by account: Account) async throws {
+        try await store.change { try $0.deleteGoal(for: figure, by: account) }
+    }
+
+    func computeAdoption(from usage: UsageRound) async throws -> AdoptionMemory.Round {
+        let settings = adoptionMemory.settings.withLock { $0 }
+        let (facts, position) = try await store.read {
+            (try $0.adoptionFacts(usage, settings: settings, at: .now), try $0.rows.position())
+        }
+        return AdoptionMemory.Round(report: AdoptionReport(facts), position: position, size: facts.count)
+    }
+
+    /// Waits some seconds for a portal that has just started.
+    private func firstAdoptionRound() async throws -> AdoptionMemory.Round {
+        let deadline = ContinuousClock.now + .seconds(10)
+        while true {
+            if let round = adoptionMemory.latest.withLock({ $0 }) { return round }
+            guard ContinuousClock.now < deadline else {
+                throw UsageUnavailable(reason: "the portal is still adding up the last 30 days")
+            }
+            try await Task.sleep(for: .milliseconds(100))
+        }
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Adoption
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var adoptionRoutes: [Route] {
+        [
+            Route(.get, "adoption", "The stages, the network of tenants, readiness and goals", .account, use: adoption)
+                .offered(on: .adoption, by: "adoption show"),
+            Route(
+                .get, "adoption/figures/{figure}", "The facts behind a figure that the caller may see", .account,
+                query: .paging, use: factsOfFigure
+            )
+            .offered(on: .figure(":figure"), by: "adoption facts"),
+            Route(
+                .get, "adoption/checks/{check}", "The facts behind a readiness check that the caller may see",
+                .account, query: .paging, use: factsOfCheck
+            )
+            .offered(on: .check(":check"), by: "adoption facts"),
+            Route(.put, "adoption/goals/{figure}", "Bind a goal to a figure", .platformAdmin, use: setGoal)
+                .offered(on: .goal(":figure"), by: "adoption set-goal"),
+            Route(.delete, "adoption/goals/{figure}", "Remove the goal of a figure", .platformAdmin, use: deleteGoal)
+                .offered(on: .removeGoal(":figure"), by: "adoption remove-goal"),
+        ]
+    }
+
+    private func adoption(_ call: Call) async throws -> OK<AdoptionView> {
+        let (report, onlooker) = try await service.adoption(for: call.account)
+        return OK(
+            AdoptionView(
+                report, goals: try await service.goals(in: report), warnings: try await service.warnings(about: report),
+                for: onlooker))
+    }
+
+    private func factsOfFigure(_ call: Call) async throws -> OK<List<EvidenceView>> {
+        let figure = try AdoptionFigure(named: call.path("figure"))
+        let (report, onlooker) = try await service.adoption(for: call.account)
+        return OK(List(try call.page(of: report[figure].evidence.filter(onlooker.sees)), EvidenceView.init))
+    }
+
+    private func factsOfCheck(_ call: Call) async throws -> OK<List<EvidenceView>> {
+        let (report, onlooker) = try await service.adoption(for: call.account)
+        let check = try report.check(named: call.path("check"))
+        return OK(List(try call.page(of: check.evidence.filter(onlooker.sees)), EvidenceView.init))
+    }
+
+    private func setGoal(_ call: Call, _ goal: NewGoal) async throws -> OK<GoalView> {
+        let progress = try await service.setGoal(
+            for: AdoptionFigure(named: call.path("figure")), target: goal.target, due: goal.by,
+            purpose: goal.purpose ?? "", by: call.account)
+        return OK(GoalView(progress))
+    }
+
+    private func deleteGoal(_ call: Call) async throws -> Done {
+        try await service.deleteGoal(for: AdoptionFigure(named: call.path("figure")), by: call.account)
+        return Done()
+    }
+}
+
+extension AdoptionFigure {
+    init(named name: String) throws {
+        guard let figure = Self(rawValue: name.lowercased()) else {
+            throw TenancyRefusal.notFound("figure", name: name)
+        }
+        self = figure
+    }
+}

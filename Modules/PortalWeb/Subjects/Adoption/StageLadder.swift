@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Adoption
+
+/// The stage of the organisation among all stages, with the count of teams at each.
+struct StageLadder: PageContent {
+    static let template = Template("stage-ladder", PackageResources.stage_ladder_mustache)
+
+    struct Rung: Sendable {
+        let number: Int
+        let name, condition, teams: String
+        let teamsHref: PagePath
+        let isReached, isCurrent: Bool
+    }
+
+    let headline, next: String
+    let factsHref = PagePath.figure(.stage)
+    let rungs: [Rung]
+
+    static var examples: [StageLadder] {
+        [StageLadder(at: .production, next: "1 more team has to reach stage 3.", teams: [.pilot, .connected])]
+    }
+}
+
+extension StageLadder {
+    init(_ report: AdoptionReport) {
+        self.init(at: report.stage, next: report.next, teams: report.standings.map(\.stage))
+    }
+
+    private init(at current: AdoptionStage, next: String?, teams: [AdoptionStage]) {
+        var counts = AdoptionStage.allCases.map { _ in Int64(0) }
+        for stage in teams { counts[stage.rawValue] += 1 }
+        headline =
+            current == .notStarted ? "No team has traffic yet" : "Stage \(current.rawValue) of 5: \(current.name)"
+        self.next =
+            current == .notStarted
+            ? "The first stage begins when an application writes or reads a record."
+            : "Half of the teams with traffic have come this far. \(next ?? "")"
+        rungs = AdoptionStage.allCases.dropFirst().map { stage in
+            Rung(
+                number: stage.rawValue, name: stage.name.asHeading, condition: stage.condition,
+                teams: Words.count(counts[stage.rawValue], "team"),
+                teamsHref: PagePath.figure(.stage).with("stage", stage.rawValue),
+                isReached: stage.rawValue <= current.rawValue, isCurrent: stage == current)
+        }
+    }
+}
+
+extension AdoptionStage {
+    fileprivate var condition: String {
+        switch self {
+        case .notStarted: ""
+        case .pilot: "writes or reads"
+        case .production: "runs a use case in production"
+        case .missionCritical: "uses a validated topic with an objective"
+        case .connected: "shares data with another team"
+        case .nervousSystem: "reads a product, and two teams read its own"
+        }
+    }
+}

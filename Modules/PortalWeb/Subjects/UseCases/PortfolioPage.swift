@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Adoption
+internal import Ledger
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var portfolioPages: [PageRoute] {
+        [
+            .get(.useCases) { visit in
+                let team = visit.values.filled("team")?.lowercased()
+                let (portfolio, onlooker) = try await service.portfolio(of: team, for: visit.account)
+                return .page(PortfolioPage(portfolio: portfolio, onlooker: onlooker, visit: visit).view)
+            }
+        ]
+    }
+}
+
+/// All use cases, with a tab for each question that a manager has.
+private struct PortfolioPage {
+    private enum Tab: String, CaseIterable { case running, ideas, silent, ended }
+
+    let portfolio: Portfolio
+    let onlooker: Onlooker
+    let visit: Visit
+
+    var view: PageView {
+        var head = PageHead(
+            heading: "Use cases", mainAction: PageLink("New use case", .newUseCase),
+            intro: "Why teams stream: what each hopes for, beside what it really reads and costs.")
+        let team = visit.values.filled("team")
+        guard !portfolio.all.isEmpty || team != nil else { return PageView(head, at: .useCases, [Self.introduction]) }
+        let current = Tab(rawValue: visit.values["show"]) ?? Tab.allCases.first { !useCases($0).isEmpty } ?? .running
+        head.below = tiles.html
+        head.tabs = Tab.allCases.map { tab in
+            PageLink(
+                "\(tab == .silent ? "Without traffic" : tab.rawValue.asHeading) (\(useCases(tab).count))",
+                PagePath.useCases.with("show", tab.rawValue).with("team", team), isCurrent: tab == current)
+        }
+        return PageView(head, at: .useCases, [list(current)])
+    }
+
+    private static var introduction: Panel {
+        Panel(
+            title: "No use case yet",
+            text: "A use case is a business reason, such as stopping stolen cards. Say what it should make, save or "
+                + "protect in a year, and name its applications. The portal then shows which products it reads and "
+                + "what it costs, and ranks the ideas by value and effort.",
+            link: PageLink("Describe the first one", .newUseCase))
+    }
+
+    private func useCases(_ tab: Tab) -> [ObservedUseCase] {
+        switch tab {
+        case .running: portfolio.running
+        case .ideas: portfolio.ideas
+        case .silent: portfolio.running.filter { !$0.hasTraffic }
+        case .ended: portfolio.ended
+        }
+    }
+
+    private var tiles: Tiles {
+        let money = portfolio.currency.roundWords
+        func hope(_ tab: Tab) -> String { money(useCases(tab).reduce(0) { $0 + $1.hope }) }
+        let priced = portfolio.running.filter { onlooker.seesCosts(of: $0.declared.tenant) }
+        let cost = Fact(
+            fact: "Cost a year", figure: money(priced.reduce(0) { $0 + $1.cost }.perYear),
+            meaning: priced.count == portfolio.running.count ? "at the pace of the last 30 days" : "of your teams’ ones"
+        )
+        return Tiles(
+            [Fact(fact: "Hoped value a year", figure: hope(.running), meaning: "of the running use cases")]
+                + (priced.isEmpty ? [] : [cost]) + [
+                    Fact(
+                        fact: "Without traffic", figure: hope(.silent), meaning: "is hoped for, but nothing flows",
+                        isWarning: !useCases(.silent).isEmpty),
+                    Fact(fact: "In ideas", figure: hope(.ideas), meaning: "a year, if all were built"),
+                ])
+    }
+
+    private func list(_ tab: Tab) -> ListView {
+        let (query, all) = (ListQuery(visit), useCases(tab))
+        let columns: [TableView.Column] =
+            tab == .ideas
+            ? [.text("Idea"), .figure("Rank"), .figure("Hope a year"), .text("Effort"), .figure("For a month of work")]
+            : [.text("Use case"), .text("Stage"), .figure("Hope a year"), .figure("Cost a year"), .text("Reads")]
+        return ListView(
+            query, columns: columns, rows: query.page(of: all).map(tab == .ideas ? cells(ofIdea:) : cells(of:)),
+            total: all.count, filters: [.name("team", "Team", visit.values, help: "")], empty: "There is none.")
+    }
+
+    private func cells(ofIdea idea: ObservedUseCase) -> [TableView.Cell] {
+        [
+            idea.nameCell, .init("\(idea.rank ?? 0)"), idea.hopeCell(in: portfolio.currency),
+            .init(idea.declared.effort?.words ?? "not estimated"),
+            .init(portfolio.currency.roundWords(idea.hopePerMonthOfWork)),
+        ]
+    }
+
+    private func cells(of useCase: ObservedUseCase) -> [TableView.Cell] {
+        let products = useCase.products(for: onlooker)
+        let cost: TableView.Cell =
+            onlooker.seesCosts(of: useCase.declared.tenant)
+            ? .init(portfolio.currency.roundWords(useCase.costPerYear), isWarning: useCase.costsMoreThanHoped)
+            : .init("–", note: "for its team")
+        return [
+            useCase.nameCell, .init("", tags: useCase.tags), useCase.hopeCell(in: portfolio.currency), cost,
+            .init(
+                products.prefix(2).joined(separator: ", "),
+                note: products.count > 2 ? "and \(products.count - 2) more" : nil),
+        ]
+    }
+}
+
+extension ObservedUseCase {
+    var tags: [Tag] {
+        let stage = Tag(declared.stage.rawValue, declared.stage.isInProduction ? .good : .neutral)
+        return [stage] + (declared.stage.isRunning && !hasTraffic ? [Tag("no traffic", .warning)] : [])
+    }
+
+    var costsMoreThanHoped: Bool { declared.stage == .ended ? cost > 0 : hope > 0 && costPerYear > hope }
+
+    fileprivate var nameCell: TableView.Cell {
+        let text = declared.description
+        return .init(
+            declared.name, note: text.count > 110 ? text.prefix(100) + "…" : text, href: .useCase(declared.name))
+    }
+
+    fileprivate func hopeCell(in currency: Currency) -> TableView.Cell {
+        declared.value.map { .init(currency.roundWords($0.amountPerYear), note: "to \($0.kind.rawValue)") }
+            ?? .init("–")
+    }
+}
+
+extension UseCase.Effort {
+    var words: String {
+        switch self {
+        case .small: "about a month"
+        case .medium: "about a quarter"
+        case .large: "about a year"
+        }
+    }
+}

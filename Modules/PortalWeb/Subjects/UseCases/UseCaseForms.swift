@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Ledger
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    var useCaseForms: [PageRoute] {
+        [
+            .get(.newUseCase) { try await newUseCase($0, isSent: false) },
+            .post(.newUseCase) { try await newUseCase($0, isSent: !$0.isPreview) },
+            .get(.editUseCase(":name"), showUseCaseForm),
+            .post(.editUseCase(":name"), updateUseCase),
+            .post(.deleteUseCase(":name")) { visit in
+                try await service.deleteUseCase(visit.part("name"), by: visit.account)
+                return .seeOther(.useCases, .deleted)
+            },
+        ]
+    }
+
+    private func newUseCase(_ visit: Visit, isSent: Bool) async throws -> PageAnswer {
+        let teams = try await service.tenants(of: visit.account).map(\.name)
+        guard let team = visit.values.filled("team") ?? teams.first else { return .seeOther(.teams) }
+        let currency = try await service.currency()
+        var form = try await useCaseForm("New use case", of: team, in: currency, visit.values, visit)
+        form.groups[0].fields.insert(
+            contentsOf: [
+                .choice("team", "Team", team, teams.map { ($0, $0) }),
+                .name("name", "Name", visit.values, help: "For example card-fraud. The team’s name is put before it."),
+            ], at: 0)
+        (form.action, form.submit, form.cancelHref) = (.newUseCase, "Create", .useCases)
+        guard isSent else { return .page(PageView(form, at: .useCases)) }
+        return try await submit(form, at: .useCases) {
+            let useCase = try await service.createUseCase(
+                visit.values["name"], of: team, UseCaseEdit(visit.values, in: currency), by: visit.account)
+            return .seeOther(.useCase(useCase.name), .saved)
+        }
+    }
+
+    @Sendable private func showUseCaseForm(_ visit: Visit) async throws -> PageAnswer {
+        let useCase = try await service.useCase(visit.part("name"), editableBy: visit.account)
+        let currency = try await service.currency()
+        var values = FormValues("")
+        (values["description"], values["stage"]) = (useCase.description, useCase.stage.rawValue)
+        values["kind"] = useCase.value?.kind.rawValue ?? ""
+        values["amount"] = useCase.value.map { currency.decimal($0.amountPerYear) } ?? ""
+        values["effort"] = useCase.effort?.rawValue ?? ""
+        values["applications"] = useCase.applications.joined(separator: ", ")
+        let form = try await useCaseForm("Edit \(useCase.name)", of: useCase.tenant, in: currency, values, visit)
+        let deletion = ActionView(
+            csrf: visit.session.csrfToken, does: "Delete the use case",
+            consequence: "Its applications and their data stay. To keep it in the portfolio, give it the stage ended.",
+            button: "Delete \(useCase.name)", href: .deleteUseCase(useCase.name), isDanger: true)
+        return .page(PageView(form.heading, at: .useCases, Stack([Stack([form], as: .columns), deletion])))
+    }
+
+    @Sendable private func updateUseCase(_ visit: Visit) async throws -> PageAnswer {
+        let useCase = try await service.useCase(visit.part("name"), editableBy: visit.account)
+        let currency = try await service.currency()
+        let form = try await useCaseForm("Edit \(useCase.name)", of: useCase.tenant, in: currency, visit.values, visit)
+        if visit.isPreview { return .page(PageView(form, at: .useCases)) }
+        return try await submit(form, at: .useCases) {
+            _ = try await service.updateUseCase(
+                useCase.name, UseCaseEdit(visit.values, in: currency), by: visit.account)
+            return .seeOther(.useCase(useCase.name), .saved)
+        }
+    }
+
+    private func useCaseForm(
+        _ heading: String, of team: String, in currency: Currency, _ values: FormValues, _ visit: Visit
+    ) async throws -> FormView {
+        let known = Set(try await service.applications(of: team, for: visit.account).map(\.name)).sorted()
+        let offer = known.isEmpty ? "\(team) has none yet" : "\(team) has \(known.prefix(20).joined(separator: ", "))"
+        let efforts = UseCase.Effort.allCases.map { ($0.rawValue, $0.words.asHeading) }
+        let about: [FormField] = [
+            .long("description", "What is it for?", values, isOptional: true),
+            .choice(
+                "stage", "Stage", values["stage"], UseCase.Stage.allCases.map { ($0.rawValue, $0.rawValue.asHeading) }),
+            .text("applications", "Applications", values, help: "With commas between them; \(offer)."),
+        ]
+        let hope: [FormField] = [
+            .choice(
+                "kind", "It should", values["kind"],
+                UseCase.Value.Kind.allCases.map { ($0.rawValue, "\($0.rawValue.asHeading) money") }),
+            .text("amount", "\(currency) a year", values, help: "An estimate, such as 250,000. Every account sees it."),
+            .choice(
+                "effort", "Work until production", values["effort"], help: "Ideas are ranked by value for this effort.",
+                (values.filled("effort") == nil ? [("", "Not estimated")] : []) + efforts),
+        ]
+        return FormView(
+            heading: heading, action: visit.path, csrf: visit.session.csrfToken,
+            groups: [.init(title: "The use case", fields: about), .init(title: "The hope", fields: hope)],
+            submit: "Save",
+            cancelHref: PagePath(steps: visit.path.steps.dropLast()))
+    }
+}
+
+extension UseCaseEdit {
+    fileprivate init(_ values: FormValues, in currency: Currency) throws {
+        let amount = try values.number(
+            "amount", digitCount: currency.digitCount, unit: "\(currency)", in: 0...UseCase.Value.amountMax,
+            else: "has to be an amount up to \(currency.roundWords(UseCase.Value.amountMax))")
+        self.init(
+            description: values["description"], stage: UseCase.Stage(rawValue: values["stage"]),
+            value: UseCase.Value(.init(rawValue: values["kind"]) ?? .make, amountPerYear: amount ?? 0),
+            effort: UseCase.Effort(rawValue: values["effort"]),
+            applications: values["applications"].split { $0.isWhitespace || ",;".contains($0) }.map(String.init))
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Adoption
+internal import HTTPTypes
+internal import Ledger
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var useCaseRoutes: [Route] {
+        [
+            Route(.post, "tenants/{tenant}/use-cases", "Describe a use case", .developer, use: createUseCase)
+                .offered(on: .newUseCase, by: "use-case create"),
+            Route(
+                .get, "use-cases", "The portfolio: running use cases by value, then ideas by rank, then ended ones",
+                .account, query: [.tenant, .useCaseStage] + .paging, use: useCases
+            )
+            .offered(on: .useCases, by: "use-case list"),
+            Route(
+                .get, "use-cases/{name}", "A use case, with the products it reads and its cost", .account, use: useCase
+            )
+            .offered(on: .useCase(":name"), by: "use-case describe"),
+            Route(.patch, "use-cases/{name}", "Change a use case", .developer, isVersioned: true, use: updateUseCase)
+                .offered(on: .editUseCase(":name"), by: "use-case update"),
+            Route(.delete, "use-cases/{name}", "Delete a use case", .developer, use: deleteUseCase)
+                .offered(on: .deleteUseCase(":name"), by: "use-case delete"),
+        ]
+    }
+
+    private func createUseCase(_ call: Call, _ body: NewUseCase) async throws -> Created<UseCaseView> {
+        let useCase = try await call.service.createUseCase(
+            body.name, of: call.path("tenant"), body.edit, by: call.account)
+        return Created(UseCaseView(useCase, in: try await service.currency()))
+    }
+
+    private func useCases(_ call: Call) async throws -> OK<List<UseCaseView>> {
+        let stage = try call.choice(UseCase.Stage.self, .useCaseStage)
+        let (portfolio, onlooker) = try await service.portfolio(of: call.query(.tenant), for: call.account)
+        let found = portfolio.all.filter { stage == nil || $0.declared.stage == stage }
+        return OK(List(try call.page(of: found)) { UseCaseView($0, in: portfolio.currency, for: onlooker) })
+    }
+
+    private func useCase(_ call: Call) async throws -> OK<UseCaseView> {
+        let (useCase, portfolio, onlooker) = try await service.useCase(call.path("name"), for: call.account)
+        var view = UseCaseView(useCase, in: portfolio.currency, for: onlooker)
+        view.rank = nil
+        return OK(view, version: try useCase.declared.version())
+    }
+
+    private func updateUseCase(_ call: Call, _ body: UseCaseChange) async throws -> OK<UseCaseView> {
+        let name = try call.path("name")
+        let useCase = try await call.editing(UseCase.self, name).updateUseCase(name, body.edit, by: call.account)
+        return OK(UseCaseView(useCase, in: try await service.currency()), version: try useCase.version())
+    }
+
+    private func deleteUseCase(_ call: Call) async throws -> Done {
+        try await service.deleteUseCase(call.path("name"), by: call.account)
+        return Done()
+    }
+}
+
+extension Parameter {
+    fileprivate static let useCaseStage = Parameter("stage", UseCase.Stage.self, meaning: "Only those at this stage")
+}
+
+extension UseCaseView {
+    fileprivate init(_ useCase: ObservedUseCase, in currency: Currency, for onlooker: Onlooker) {
+        self.init(useCase.declared, in: currency)
+        (products, hasTraffic) = (useCase.products(for: onlooker), useCase.hasTraffic)
+        (lastUsed, rank) = (useCase.lastUsedOn, useCase.rank)
+        if onlooker.seesCosts(of: tenant) { (cost, costPerYear) = (useCase.cost, useCase.costPerYear) }
+    }
+}
