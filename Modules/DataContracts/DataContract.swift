@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import SchemaRegistry
+public import Tenancy
+
+/// The terms of a data product, apart from any file format.
+///
+/// The portal makes one from what is in force whenever it is asked. In one that was read from a file, nil stands for
+/// what the file leaves open.
+///
+/// - SeeAlso: docs/portal/contracts.md
+public struct DataContract: Sendable {
+    /// The cluster that has the topics.
+    public struct Server: Sendable {
+        public var environment: String
+        /// `host:port,host:port`.
+        public var bootstrap: String
+        public var usesTLS: Bool
+        public var registryURL: String?
+
+        public init(environment: String, bootstrap: String, usesTLS: Bool, registryURL: String?) {
+            (self.environment, self.bootstrap) = (environment, bootstrap)
+            (self.usesTLS, self.registryURL) = (usesTLS, registryURL)
+        }
+    }
+
+    /// What a reader pays.
+    public struct Price: Sendable {
+        /// A decimal number of major units.
+        public var amount: String
+        public var currency, unit: String
+
+        public init(amount: String, currency: String, unit: String) {
+            (self.amount, self.currency, self.unit) = (amount, currency, unit)
+        }
+    }
+
+    /// Without the tenant's prefix.
+    public var name: String
+    public var tenant: String?
+    public var state: Product.State?
+    public var description, domain: String?
+    public var tags: [String]?
+    /// The email of the accountable person.
+    public var owner: String?
+    /// How to reach the tenant.
+    public var contact: String?
+    /// When a deprecated product ends, as a date or a time.
+    public var end: String?
+    public var successor: String?
+    public var server: Server?
+    public var price: Price?
+    public var topics: [TopicContract] = []
+
+    public init(name: String) { self.name = name }
+
+    /// `tenant.name`.
+    var id: String { tenant.map { "\($0).\(name)" } ?? name }
+}
+
+/// The terms of one topic of a product.
+public struct TopicContract: Sendable {
+    public var name: String
+    /// Where a file begins to describe it.
+    public var line: Int?
+    public var description: String?
+    public var classification: OwnedTopic.Classification?
+    public var maskedFields: [String]?
+    public var partitionCount: Int32?
+    public var cleanupPolicy: String?
+    /// -1 keeps records for ever.
+    public var retentionMilliseconds: Int64?
+    public var completeness: CompletenessTarget?
+    public var freshness: FreshnessTarget?
+    public var schemas: [RecordPart: SchemaContract] = [:]
+    /// Whether its schemas and masks are left out, because the reader of the contract may not see them.
+    public var isWithheld = false
+    /// The paths of the fields that a file calls sensitive, each with the classification that this asks of the topic.
+    var sensitiveFields: [(path: [String], classification: OwnedTopic.Classification)] = []
+
+    public init(name: String) { self.name = name }
+}
+
+/// The schema of a topic's keys or values, and its rules.
+public struct SchemaContract: Sendable {
+    public var format: SchemaFormat?
+    /// Nil if a file has only `fields`, or only rules.
+    public var text: String?
+    public var references: [SchemaReference] = []
+    /// Nil if a file lists none, or if the reader of the contract may not see what the schema refers to.
+    public var fields: FieldTree?
+    public var compatibility: CompatibilityLevel?
+    /// The depth to which brokers validate records: `off`, `id` or `payload`.
+    public var validation: String?
+    /// Where a file begins to describe it.
+    public var line: Int?
+
+    init() {}
+
+    /// - Parameter parsed: Nil if the reader of the contract may not see what the schema refers to.
+    public init(_ definition: SchemaDefinition, parsed: ParsedSchema?) {
+        (format, text, references) = (definition.format, definition.text, definition.references)
+        fields = parsed.map { FieldTree(of: $0) }
+        // Avro can hold the types that it refers to, so the contract needs no other subject.
+        if case .avro(let schema)? = parsed { (text, references) = (schema.selfContainedText, []) }
+    }
+}
+
+/// Why a file is not taken.
+public struct ContractRefusal: Error, Equatable, CustomStringConvertible {
+    public let message: String
+    /// Counted from 1; nil if the fault is not in one line.
+    public let line: Int?
+
+    public init(_ message: String, at line: Int?) { (self.message, self.line) = (message, line) }
+
+    public var description: String { line.map { "line \($0): \(message)" } ?? message }
+}

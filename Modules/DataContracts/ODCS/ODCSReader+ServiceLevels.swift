@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tenancy
+
+extension ODCSReader {
+    private enum ServiceLevel: String {
+        case retention, completeness, freshness, latency, frequency
+        case endOfLife = "endoflife"
+
+        /// The standard's short names.
+        static let synonyms: [String: Self] = ["re": .retention, "ly": .latency, "fy": .frequency, "el": .endOfLife]
+    }
+
+    /// The share of minutes in which a latency or a frequency has to hold, unless the file names one.
+    private static let usualFreshness = Percentage(99, of: 100)
+
+    /// - Parameter element: For the service levels that name none. Without it, they hold for every topic.
+    mutating func readServiceLevels(_ nodes: [FileNode], element: FileNode?) throws(ContractRefusal) {
+        var seen: Set<String> = []
+        for node in nodes {
+            let members = try node.members(
+                of: "a service level",
+                ["property", "value", "valueExt", "unit", "element", "id", "driver", "description", "scheduler", "schedule"])
+            let name = try node.required("property", of: "a service level").text()
+            guard var level = ServiceLevel(rawValue: name.folded) ?? ServiceLevel.synonyms[name.folded] else {
+                omit("service level '\(name.prefix(60))'", node)
+                continue
+            }
+            let value = try node.required("value", of: "a service level").named("'\(name)'")
+            guard level != .endOfLife else {
+                contract.end = try value.text()
+                continue
+            }
+            // Many contracts give their freshness as a time, which the standard calls latency.
+            if level == .freshness, try Self.percentage(value, unit: members["unit"]) == nil { level = .latency }
+            for index in try topics(meantBy: members["element"] ?? element) {
+                guard seen.insert("\(level) \(index)").inserted else {
+                    throw value.refusal("stands here twice for '\(contract.topics[index].name)'")
+                }
+                try Self.set(level, to: value, members, in: &contract.topics[index])
+            }
+        }
+    }
+
+    /// An element is an object or one of its properties, and commas separate several.
+    private mutating func topics(meantBy element: FileNode?) throws(ContractRefusal) -> [Int] {
+        guard let element else { return Array(contract.topics.indices) }
+        var found: Set<Int> = []
+        for path in try element.text().lowercased().split(whereSeparator: { $0 == "," || $0 == " " }) {
+            // Names have dots themselves, so the longest one that begins the path is meant.
+            let matches = elementNames.enumerated().flatMap { index, names in
+                names.filter { "\(path).".hasPrefix("\($0.lowercased()).") }.map { (count: $0.count, index: index) }
+            }
+            if let best = matches.max(by: { $0.count < $1.count }) {
+                found.insert(best.index)
+            } else {
+                omit("service levels of '\(path.prefix(60))', which is not under 'schema'", element)
+            }
+        }
+        return found.sorted()
+    }
+
+    private static func set(
+        _ level: ServiceLevel, to value: FileNode, _ members: [String: FileNode], in topic: inout TopicContract
+    ) throws(ContractRefusal) {
+        let unit = members["unit"]
+        var freshness = topic.freshness ?? FreshnessTarget(usualFreshness, lagMinutesMax: nil)
+        switch level {
+        case .endOfLife: return
+        case .retention: return topic.retentionMilliseconds = try ODCSDuration.read(value, unit: unit)
+        case .completeness, .freshness:
+            guard let share = try percentage(value, unit: unit) else {
+                throw value.refusal("has to be a share such as 99.9, with 'unit: percent'")
+            }
+            let group = try members["valueExt"]?.text()
+            guard level == .freshness else { return topic.completeness = CompletenessTarget(share, group: group) }
+            (freshness.percentage, freshness.group) = (share, group)
+        case .latency: freshness.lagMinutesMax = try minutes(value, unit: unit)
+        case .frequency: freshness.silenceMinutesMax = try minutes(value, unit: unit)
+        }
+        topic.freshness = freshness
+    }
+
+    /// Nil without a unit: 0.99 could be meant as 99 %.
+    private static func percentage(_ value: FileNode, unit: FileNode?) throws(ContractRefusal) -> Percentage? {
+        let (text, unit) = (try value.text(), try unit?.text().lowercased())
+        return unit == "percent" || unit == "%" || text.hasSuffix("%") ? Percentage(text) : nil
+    }
+
+    private static func minutes(_ value: FileNode, unit: FileNode?) throws(ContractRefusal) -> Int64 {
+        let milliseconds = try ODCSDuration.read(value, unit: unit)
+        guard milliseconds > 0, milliseconds.isMultiple(of: 60_000) else {
+            throw value.refusal("has to be a whole number of minutes, since the portal measures once a minute")
+        }
+        return milliseconds / 60_000
+    }
+}
