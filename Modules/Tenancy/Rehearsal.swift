@@ -58,6 +58,20 @@ public struct Rehearsal {
             expiresAt: nil, by: account)
     }
 
+    /// Judges the name and the texts of a product, and leaves its topics and its owner aside.
+    public func createProduct(_ name: String, of tenant: String, _ edit: ProductEdit) throws {
+        var (draft, edit) = (draft(with: tenant), edit)
+        (edit.topics, edit.owner) = (nil, nil)
+        _ = try draft.createProduct(name, of: tenant, in: Self.environment, edit, by: account)
+    }
+
+    /// Judges the name, the text and the value of a use case, and leaves its applications aside.
+    public func createUseCase(_ name: String, of tenant: String, _ edit: UseCaseEdit) throws {
+        var (draft, edit) = (draft(with: tenant), edit)
+        edit.applications = nil
+        _ = try draft.createUseCase(name, of: tenant, edit, environments: [], by: account)
+    }
+
     private func draft(with tenants: String...) -> Draft<NoRows> {
         var draft = Draft(NoRows(), at: now)
         for name in tenants {

@@ -37,8 +37,8 @@ struct Change: Sendable {
     let place: String
     /// What people should know before it is made.
     var notes: [String] = []
-    /// The subject of an earlier change that must have been made, and not only asked for.
-    var prerequisite: String?
+    /// The subjects of earlier changes that must have been made, and not only asked for.
+    var prerequisites: [String] = []
 }
 
 extension Change {
@@ -74,5 +74,14 @@ extension Change.Field {
         case .bytes: "\(value) (\(Units.bytes(number)))"
         default: value
         }
+    }
+}
+
+extension [Change.Field] {
+    /// Notes and returns the new value if its text differs from that of the old one.
+    mutating func changed<Value>(_ name: String, _ old: Value?, _ new: Value?, text: (Value) -> String) -> Value? {
+        guard let new, text(new) != old.map(text) ?? "" else { return nil }
+        append(Change.Field(name, from: old.map(text), to: text(new)))
+        return new
     }
 }

@@ -41,6 +41,7 @@ extension Comparison {
             guard
                 try found(access.application, at: access.place) != nil || applications.contains("\(access.application)")
             else { throw impossible(access.place, "there is no application '\(access.application)'") }
+            if let product = access.product { return try request(for: access, toProduct: product) }
             let topic = known.topics[access.topic]
             guard let owner = owners[access.topic] ?? topic?.tenant, topic?.state != .removing else {
                 throw impossible(access.place, "there is no topic '\(access.topic)'")
@@ -87,7 +88,7 @@ extension Comparison {
                 of: "\(access.application)", to: access.topic, access.operation, purpose: access.purpose,
                 expires: access.expires, in: known.environment), place: access.place,
             notes: decides ? [] : ["the administrators of \(owner.isEmpty ? "the platform" : owner) decide"])
-        if known.topics[access.topic] == nil { change.prerequisite = "topic \(access.topic)" }
+        if known.topics[access.topic] == nil { change.prerequisites = ["topic \(access.topic)"] }
         return try rehearsed(change) { try $0.requestAccess(access.operation, purpose: access.purpose) }
     }
 }

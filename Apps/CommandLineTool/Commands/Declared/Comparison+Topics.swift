@@ -110,12 +110,12 @@ private struct Edit {
     /// - Parameter found: nil for a topic that is to be made.
     init(_ topic: DeclaredState.Topic, from found: TopicDetails?) {
         let live = found?.live
-        body.description = changed("description", found?.description, topic.description) { $0 }
-        body.classification = changed("classification", found?.classification, topic.classification) { $0.rawValue }
-        body.maskedFields = changed("maskedFields", found?.maskedFields, topic.maskedFields) {
+        body.description = fields.changed("description", found?.description, topic.description) { $0 }
+        body.classification = fields.changed("classification", found?.classification, topic.classification) { $0.rawValue }
+        body.maskedFields = fields.changed("maskedFields", found?.maskedFields, topic.maskedFields) {
             $0.joined(separator: ", ")
         }
-        body.partitions = changed("partitions", live.map { Int32(clamping: $0.partitions) }, topic.partitions) {
+        body.partitions = fields.changed("partitions", live.map { Int32(clamping: $0.partitions) }, topic.partitions) {
             "\($0)"
         }
         var settings: [String: SettingText] = [:]
@@ -124,14 +124,5 @@ private struct Edit {
             settings[name] = SettingText(value ?? "")
         }
         if !settings.isEmpty { body.settings = settings }
-    }
-
-    /// Notes and returns the new value if its text differs from that of the old one.
-    private mutating func changed<Value>(_ name: String, _ old: Value?, _ new: Value?, text: (Value) -> String)
-        -> Value?
-    {
-        guard let new, text(new) != old.map(text) ?? "" else { return nil }
-        fields.append(Change.Field(name, from: old.map(text), to: text(new)))
-        return new
     }
 }

@@ -16,8 +16,8 @@ struct Comparison {
     func changes() throws -> [Change] {
         let changes =
             try declared.tenants.flatMap(changes) + declared.applications.compactMap(change) + topicChanges()
-            + accessChanges() + repairs()
-        return try changes + declared.tenants.flatMap(demotions)
+        let offers = try declared.products.flatMap(self.changes) + declared.useCases.compactMap(change)
+        return try changes + offers + accessChanges() + repairs() + declared.tenants.flatMap(demotions)
     }
 
     func impossible(_ place: String, _ message: String, advice: String...) -> Failure {
@@ -59,12 +59,16 @@ struct Comparison {
         let named = Set(
             declared.tenants.flatMap { tenant in tenant.members.map { "member \($0.name) of \(tenant.name)" } }
                 + declared.applications.map { "application \($0.name)" } + declared.topics.map { "topic \($0.name)" }
-                + declared.access.map { "\($0)" })
+                + declared.access.map { "\($0)" }
+        ).union(declared.products.map { "product \($0.name)" } + declared.useCases.map { "use case \($0.name)" })
         let present = known.tenants.sorted { $0.key < $1.key }.flatMap { name, tenant in
             tenant.members.map { "member \($0.email) of \(name)" }
                 + tenant.applications.keys.sorted().map { "application \($0)" } + tenant.topics.map { "topic \($0)" }
         }
+        let offers = known.tenants.values.flatMap { tenant in
+            tenant.products.map { "product \($0.name)" } + tenant.useCases.map { "use case \($0.name)" }
+        }
         let access = known.requests.values.filter { $0.state == .approved && $0.application != nil }.map(\.subject)
-        return (present + access.sorted()).filter { !named.contains($0) }
+        return (present + offers.sorted() + access.sorted()).filter { !named.contains($0) }
     }
 }

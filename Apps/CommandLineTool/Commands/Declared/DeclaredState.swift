@@ -47,7 +47,9 @@ struct DeclaredState {
 
     struct Access {
         let application: ApplicationName
+        /// Empty in the access to a product.
         let topic: String
+        var product: String?
         let operation: TopicAccess.Operation
         let purpose: String
         /// The expiry as written in the file.
@@ -59,21 +61,27 @@ struct DeclaredState {
     private(set) var applications: [Application] = []
     private(set) var topics: [Topic] = []
     private(set) var access: [Access] = []
+    private(set) var products: [Product] = []
+    private(set) var useCases: [UseCase] = []
 
     /// - Throws: `Failure.usage` with the file and line of an invalid or duplicate declaration.
     init(_ documents: [FileValue]) throws {
         for document in documents {
-            let lists = try document.fields("a file", ["tenants", "applications", "topics", "access"])
+            let lists = try document.fields("a file", ["tenants", "applications", "topics", "access", "products", "useCases"])
             tenants += try lists["tenants"]?.list("tenants").map(Tenant.init) ?? []
             applications += try lists["applications"]?.list("applications").map(Application.init) ?? []
             topics += try lists["topics"]?.list("topics").map(Topic.init) ?? []
             access += try lists["access"]?.list("access").map(Access.init) ?? []
+            products += try lists["products"]?.list("products").map(Product.init) ?? []
+            useCases += try lists["useCases"]?.list("useCases").map(UseCase.init) ?? []
         }
         try Self.checkOnce(tenants.map { ("tenant '\($0.name)'", $0.place) })
         for tenant in tenants { try Self.checkOnce(tenant.members.map { ("member '\($0.name)'", $0.place) }) }
         try Self.checkOnce(applications.map { ("application '\($0.name)'", $0.place) })
         try Self.checkOnce(topics.map { ("topic '\($0.name)'", $0.place) })
         try Self.checkOnce(access.map { ("\($0)", $0.place) })
+        try Self.checkOnce(products.map { ("product '\($0.name)'", $0.place) })
+        try Self.checkOnce(useCases.map { ("use case '\($0.name)'", $0.place) })
     }
 
     fileprivate static func checkOnce(_ things: [(name: String, place: String)]) throws {
@@ -88,19 +96,19 @@ struct DeclaredState {
 
 extension FileValue {
     /// Reads a list item, which is either a mapping of fields or just a name.
-    fileprivate func item(_ kind: String, _ known: [String]) throws -> (name: String, fields: [String: FileValue]) {
+    func item(_ kind: String, _ known: [String]) throws -> (name: String, fields: [String: FileValue]) {
         guard !isText else { return (try text("name"), [:]) }
         let fields = try fields(kind, ["name"] + known)
         return (try required("name", of: kind, in: fields), fields)
     }
 
-    fileprivate func required(_ field: String, of kind: String, in fields: [String: FileValue]) throws -> String {
+    func required(_ field: String, of kind: String, in fields: [String: FileValue]) throws -> String {
         guard let value = fields[field], !value.isNull else { throw wrong("\(kind) lacks '\(field)'") }
         return try value.text(field)
     }
 
     /// Reads one of the words of `Word`, in any letter case.
-    fileprivate func word<Word: Choice>(_ name: String) throws -> Word {
+    func word<Word: Choice>(_ name: String) throws -> Word {
         let text = try text(name)
         guard let word = Word(rawValue: text.lowercased()) else {
             let words = Word.allCases.map(\.rawValue).joined(separator: ", ")
@@ -161,12 +169,16 @@ extension DeclaredState.Topic {
 extension DeclaredState.Access {
     fileprivate init(_ value: FileValue) throws {
         let kind = "an access"
-        let fields = try value.fields(kind, ["application", "topic", "operation", "purpose", "expires"])
+        let fields = try value.fields(kind, ["application", "topic", "product", "operation", "purpose", "expires"])
+        let product = try fields["product"]?.text("product")
         self.init(
             application: try value.application(value.required("application", of: kind, in: fields)),
-            topic: try value.required("topic", of: kind, in: fields),
+            topic: try product == nil ? value.required("topic", of: kind, in: fields) : "", product: product,
             operation: try fields["operation"]?.word("operation") ?? .read,
             purpose: try value.required("purpose", of: kind, in: fields), place: value.place)
+        guard product == nil || fields["topic"] == nil && operation == .read else {
+            throw value.wrong("the access to a product is for reading, and names no topic")
+        }
         expires = try fields["expires"].flatMap { try $0.optionalText("expires") }.map { text in
             guard TimeText.parse(text) != nil else {
                 throw value.wrong("'expires' has to be a date such as 2099-12-31, not '\(text)'")
@@ -183,7 +195,7 @@ extension DeclaredState.Access {
 }
 
 extension DeclaredState.Access: CustomStringConvertible {
-    var description: String { "access of \(application) to \(topic): \(operation)" }
+    var description: String { "access of \(application) to \(product.map { "product \($0)" } ?? topic): \(operation)" }
 }
 
 extension FileValue {
@@ -195,7 +207,7 @@ extension FileValue {
     }
 
     /// Reads a text value; null reads as an empty string.
-    fileprivate func optionalText(_ name: String) throws -> String { isNull ? "" : try text(name) }
+    func optionalText(_ name: String) throws -> String { isNull ? "" : try text(name) }
 
     /// A topic's setting as the cluster stores it: `7d` as milliseconds, a list as one text.
     fileprivate func setting(_ name: String) throws -> (name: String, value: String?) {

@@ -65,7 +65,8 @@ private struct Export: Report {
                     "applications",
                     tenants.flatMap { $0.applications.sorted { $0.key < $1.key }.map(\.value.declaration) }
                 ),
-                ("topics", topics.map(\.document)), ("access", access.map(\.declaration)),
+                ("topics", topics.map(\.document)), ("products", tenants.flatMap(\.products).map(\.declaration)),
+                ("useCases", tenants.flatMap(\.useCases).map(\.declaration)), ("access", access.map(\.declaration)),
             ].filter { !$0.1.isEmpty }.map { .init($0.0, .array($0.1)) })
     }
 
@@ -109,11 +110,31 @@ extension TopicDetails {
     }
 }
 
+extension ProductView {
+    fileprivate var declaration: JSONValue {
+        .declaration([
+            "name": .string(name), "description": .string(description), "domain": .string(domain),
+            "tags": .strings(tags), "owner": .string(owner), "topics": .strings(topics),
+            "state": state == .draft ? .null : "published",
+        ])
+    }
+}
+
+extension UseCaseView {
+    fileprivate var declaration: JSONValue {
+        .declaration([
+            "name": .string(name), "description": .string(description), "stage": .string(stage.rawValue),
+            "value": value.map { ["kind": .string($0.kind.rawValue), "amountPerYear": .integer($0.amountPerYear)] } ?? .null,
+            "effort": .optional(effort?.rawValue), "applications": .strings(applications),
+        ])
+    }
+}
+
 extension RequestView {
     /// The request as it would be declared in a file.
     fileprivate var declaration: JSONValue {
         .declaration([
-            "application": .optional(application), "topic": .string(topic), "operation": .optional(operation?.rawValue),
+            "application": .optional(application), "topic": .string(topic), "product": .optional(product), "operation": .optional(operation?.rawValue),
             "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }

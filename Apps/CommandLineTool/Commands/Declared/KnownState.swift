@@ -11,6 +11,11 @@ struct KnownState: Sendable {
         /// The tenant's applications, by name, and its topics in the selected cluster.
         var applications: [String: ApplicationView]
         var topics: [String]
+        /// Those of the selected cluster that are not retired.
+        var products: [ProductView] = []
+        var useCases: [UseCaseView] = []
+        /// Of its applications in all clusters, which its use cases may name.
+        var applicationNames: [String] = []
     }
 
     var account: Me
@@ -22,6 +27,8 @@ struct KnownState: Sendable {
     var newTenants: [String: TenantCheck] = [:]
     /// The topics that the files name, and all those of a tenant whose partitions are limited.
     var topics: [String: TopicDetails] = [:]
+    /// The products that the files name, in any cluster.
+    var products: [String: ProductView] = [:]
     /// These tenants' requests in this cluster that are open, or granted and still in force, by subject.
     var requests: [String: RequestView] = [:]
     /// How the access rules in the cluster differ from those that the portal wants, by application.
@@ -36,7 +43,7 @@ extension RequestView {
     /// The subject of the change that asks for it.
     var subject: String {
         guard let application, let operation else { return "topic \(topic)" }
-        return "access of \(application) to \(topic): \(operation)"
+        return "access of \(application) to \(product.map { "product \($0)" } ?? topic): \(operation)"
     }
 }
 
@@ -60,17 +67,21 @@ extension PortalSession {
         let names =
             declared.tenants.map(\.name) + declared.applications.map(\.name.tenant) + declared.topics.map(\.owner)
             + declared.access.map(\.application.tenant)
-        known.tenants = try await found(names) { try await tenant($0, in: environment) }
+        let offering = declared.products.map(\.tenant) + declared.useCases.map(\.tenant)
+        known.tenants = try await found(names + offering) { try await tenant($0, in: environment) }
         known.newTenants = try await found(declared.tenants.map(\.name).filter { known.tenants[$0] == nil }) {
             try await callIfServed(PortalCall(.post, "tenant-names", "check", body: NewTenant(name: $0)))
                 ?? TenantCheck(violations: [])
         }
         let limited = Set(declared.topics.map(\.owner)).filter { known.partitionQuota(of: $0) != nil }
         let topics =
-            declared.topics.map(\.name) + declared.access.map(\.topic)
+            declared.topics.map(\.name) + declared.access.filter { $0.product == nil }.map(\.topic)
             + limited.flatMap { known.tenants[$0]?.topics ?? [] }
         // The topics come first: when the portal finds one gone, it ends the grants for it.
         known.topics = try await found(topics) { try await topic($0, in: environment) }
+        known.products = try await found(declared.products.map(\.name) + declared.access.compactMap(\.product)) {
+            try await find(PortalCall(.get, "products", $0), as: ProductView.self)
+        }
         let requests = try await requests(of: known.tenants.keys.sorted(), in: environment)
         // A topic that was approved and deleted may have been asked for again.
         known.requests = Dictionary(requests.map { ($0.subject, $0) }) { $0.state == .open ? $0 : $1 }
@@ -92,12 +103,21 @@ extension PortalSession {
         guard let facts: TenantView = try await find(PortalCall(.get, "tenants", name)) else { return nil }
         let applications: [ApplicationView] = try await list("tenants", name, "applications")
         let topics: [TopicItem] = try await list("topics", query: ["tenant": name])
+        let products: [ProductView] = try await listIfServed("products", of: name)
         return KnownState.Tenant(
             facts: facts, members: try await list("tenants", name, "members"),
             applications: Dictionary(applications.filter { $0.environment == environment }.map { ($0.name, $0) }) {
                 $1
             },
-            topics: topics.filter { $0.environment == environment }.map(\.name))
+            topics: topics.filter { $0.environment == environment }.map(\.name),
+            products: products.filter { $0.environment == environment && $0.state != .retired },
+            useCases: try await listIfServed("use-cases", of: name), applicationNames: applications.map(\.name))
+    }
+
+    /// A tenant's part of a list; empty if the portal is too old to have the route.
+    private func listIfServed<Item: APIBody>(_ path: String, of tenant: String) async throws -> [Item] {
+        let first: List<Item>? = try await callIfServed(PortalCall(.get, path, query: ["tenant": tenant]))
+        return first?.next == nil ? first?.items ?? [] : try await list(path, query: ["tenant": tenant])
     }
 
     func requests(of tenants: [String], in environment: String) async throws -> [RequestView] {

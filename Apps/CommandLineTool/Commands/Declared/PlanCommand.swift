@@ -61,7 +61,7 @@ struct PlanCommand: ParsableCommand, PortalCommand {
 
 struct ApplyCommand: ParsableCommand, PortalCommand {
     static let configuration = CommandConfiguration(
-        commandName: "apply", abstract: "Makes what files declare: tenants, members, applications, topics, access.",
+        commandName: "apply", abstract: "Makes what files declare: tenants, applications, topics, products, access.",
         discussion: """
             What the files do not name stays as it is. No topic is deleted or made anew, and none gets fewer partitions.
 
@@ -129,7 +129,7 @@ extension PortalSession {
         }
         let undecided = Set(changes.filter { [.ask, .wait].contains($0.action) }.map(\.subject))
         return changes.map { change in
-            guard let needed = change.prerequisite, undecided.contains(needed) else { return change }
+            guard let needed = change.prerequisites.first(where: undecided.contains) else { return change }
             return Change(
                 action: .wait, subject: change.subject, calls: [], place: change.place,
                 notes: ["waits until \(needed) is approved; then apply again"])

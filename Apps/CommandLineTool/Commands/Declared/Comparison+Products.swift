@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import PortalAPI
+import Tenancy
+import Text
+
+// Products, the access to them, and use cases.
+extension Comparison {
+    /// The change of the product itself, and its publication.
+    func changes(of product: DeclaredState.Product) throws -> [Change] {
+        let (subject, found) = ("product \(product.name)", known.products[product.name])
+        if let wait = waitForCluster(of: found, subject, at: product.place) { return [wait] }
+        let topics = try product.edit.topics.map { try self.topics(named: $0, of: product) }
+        var (fields, edit) = ([Change.Field](), ProductEdit())
+        edit.description = fields.changed("description", found?.description, product.edit.description) { $0 }
+        edit.domain = fields.changed("domain", found?.domain, product.edit.domain) { $0 }
+        edit.tags = fields.changed("tags", found?.tags, product.edit.tags) { $0.joined(separator: ", ") }
+        edit.owner = fields.changed("owner", found?.owner, product.edit.owner) { $0 }
+        edit.topics = fields.changed("topics", found?.topics, topics) { $0.joined(separator: ", ") }
+        var changes: [Change] = []
+        if found == nil || !fields.isEmpty {
+            changes.append(try change(of: product, from: found, by: edit, fields))
+        }
+        if product.isPublished, found?.state ?? .draft == .draft {
+            changes.append(
+                Change(
+                    action: .change, subject: subject, fields: [Change.Field("state", from: "draft", to: "published")],
+                    call: PortalCall(.post, "products", product.name, "publish"), place: product.place,
+                    notes: ["fails unless the product has the factors that publishing needs"]))
+        }
+        if !changes.isEmpty { try check(.developer, in: product.tenant, at: product.place) }
+        for index in changes.indices { changes[index].prerequisites = newTopics(of: product) }
+        return changes
+    }
+
+    private func change(of product: DeclaredState.Product, from found: ProductView?, by edit: ProductEdit, _ fields: [Change.Field])
+        throws -> Change
+    {
+        guard found?.state != .retired else { throw impossible(product.place, "product '\(product.name)' is retired") }
+        let members =
+            (known.tenants[product.tenant]?.members.map(\.email) ?? [])
+            + declared.tenants.filter { $0.name == product.tenant }.flatMap(\.members).map(\.name)
+        if let owner = edit.owner, owner != known.account.email, !members.contains(owner) {
+            throw impossible(product.place, "the owner '\(owner)' is no member of tenant '\(product.tenant)'")
+        }
+        let creation = PortalCall(
+            .post, "tenants", product.tenant, "products", query: ["environment": known.environment],
+            body: NewProduct(name: product.name, edit))
+        let lost = found?.topics.filter { edit.topics?.contains($0) == false } ?? []
+        let change = Change(
+            action: found == nil ? .create : .change, subject: "product \(product.name)", fields: fields,
+            call: found == nil ? creation : PortalCall(.patch, "products", product.name, body: ProductChange(edit)),
+            place: product.place,
+            notes: lost.isEmpty || found?.state == .draft ? [] : ["its readers lose \(lost.joined(separator: ", "))"])
+        return try rehearsed(change) { try $0.createProduct(product.name, of: product.tenant, edit) }
+    }
+
+    /// The full names, sorted.
+    private func topics(named names: [String], of product: DeclaredState.Product) throws -> [String] {
+        let tenant = product.tenant
+        let own = Set((known.tenants[tenant]?.topics ?? []) + declared.topics.filter { $0.owner == tenant }.map(\.name))
+        let found = try names.map { name in
+            guard let full = [name, "\(tenant).\(name)"].first(where: own.contains) else {
+                try check(.developer, in: tenant, at: product.place)
+                throw impossible(product.place, "tenant '\(tenant)' has no topic '\(name)'")
+            }
+            return full
+        }
+        return Set(found).sorted()
+    }
+
+    /// The subjects of the changes that create the product's topics.
+    private func newTopics(of product: DeclaredState.Product) -> [String] {
+        (product.edit.topics ?? []).flatMap { [$0, "\(product.tenant).\($0)"] }.filter { known.topics[$0] == nil }
+            .map { "topic \($0)" }
+    }
+
+    /// A product is in one cluster, so files that are applied to several change it only there.
+    private func waitForCluster(of product: ProductView?, _ subject: String, at place: String) -> Change? {
+        guard let product, product.environment != known.environment else { return nil }
+        return Change(
+            action: .wait, subject: subject, calls: [], place: place,
+            notes: ["the product is in \(product.environment), and is changed only there"])
+    }
+
+    func request(for access: DeclaredState.Access, toProduct name: String) throws -> Change {
+        let (found, planned) = (known.products[name], declared.products.first { $0.name == name })
+        if let wait = waitForCluster(of: found, "\(access)", at: access.place) { return wait }
+        let state = found?.state ?? .draft
+        guard state == .published || state == .draft && planned?.isPublished == true else {
+            throw impossible(access.place, "there is no published product '\(name)'")
+        }
+        let owner = found?.tenant ?? planned?.tenant ?? ""
+        guard owner != access.application.tenant else {
+            throw impossible(access.place, "\(access.application) needs no access to '\(name)': both are of tenant '\(owner)'")
+        }
+        let decides = role(in: owner) == .admin
+        let wish = ProductAccessWish(application: "\(access.application)", purpose: access.purpose)
+        var change = Change(
+            action: decides ? .create : .ask, subject: "\(access)",
+            call: PortalCall(.post, "products", name, "access", body: wish)
+                .adding(unchecked: ["expires": .optional(access.expires)]), place: access.place,
+            notes: decides ? [] : ["the administrators of \(owner) decide"])
+        if state == .draft { change.prerequisites = planned.map(newTopics) ?? [] }
+        return try rehearsed(change) { try $0.requestAccess(.read, purpose: access.purpose) }
+    }
+
+    // MARK: Use cases
+
+    func change(of useCase: DeclaredState.UseCase) throws -> Change? {
+        let (name, tenant, wanted) = (useCase.name, useCase.tenant, useCase.edit)
+        let found = known.tenants[tenant]?.useCases.first { $0.name == name }
+        var (fields, edit) = ([Change.Field](), UseCaseEdit())
+        edit.description = fields.changed("description", found?.description, wanted.description) { $0 }
+        edit.stage = fields.changed("stage", found?.stage, wanted.stage) { $0.rawValue }
+        edit.value = fields.changed("value", found?.value, wanted.value) {
+            $0.amountPerYear == 0 ? "" : "\($0.kind) \($0.amountPerYear) minor units a year"
+        }
+        edit.effort = fields.changed("effort", found?.effort, wanted.effort) { $0.rawValue }
+        edit.applications = fields.changed("applications", found?.applications, wanted.applications) {
+            $0.joined(separator: ", ")
+        }
+        guard found == nil || !fields.isEmpty else { return nil }
+        try check(.developer, in: tenant, at: useCase.place)
+        let own =
+            (known.tenants[tenant]?.applicationNames ?? []) + (found?.applications ?? [])
+            + declared.applications.filter { $0.name.tenant == tenant }.map { "\($0.name)" }
+        if let missing = edit.applications?.first(where: { !own.contains($0) }) {
+            throw impossible(useCase.place, "tenant '\(tenant)' has no application '\(missing)'")
+        }
+        let change = Change(
+            action: found == nil ? .create : .change, subject: "use case \(name)", fields: fields,
+            call: found == nil
+                ? PortalCall(.post, "tenants", tenant, "use-cases", body: NewUseCase(name: name, edit))
+                : PortalCall(.patch, "use-cases", name, body: UseCaseChange(edit)), place: useCase.place)
+        return try rehearsed(change) { try $0.createUseCase(name, of: tenant, edit) }
+    }
+}
