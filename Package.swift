@@ -125,6 +125,7 @@ let modules: [Target] = [
     module("Groups", .on, ["Primitives", "Text"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
+    module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),
     module("RecordSearch", .on, ["Primitives", "Text", "RecordBatch", "SchemaRegistry"]),
 
     // Mechanisms.
@@ -223,25 +224,27 @@ let modules: [Target] = [
         "PortalService", .off,
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
-            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry", "RecordSearch",
-            "Transport", "HTTPCalls", "TokenCheck", "Telemetry", "AdminClient", "MyelinClient", "RegistryClient",
-            "Tables", "UsageStore", "PortalAPI", "Logging", "OrderedCollections",
+            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry", "DataContracts",
+            "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Telemetry", "AdminClient",
+            "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI", "Logging", "OrderedCollections",
+            "Yams",
         ]),
     module(
         "PortalWeb", .off,
         [
             "Primitives", "Text", "Cryptography", "WireProtocol", "Tenancy", "Metering", "Usage", "Ledger", "Adoption",
-            "SchemaRegistry", "Transport", "HTTPRouting", "Markdown", "Telemetry", "MyelinClient", "Tables",
-            "UsageStore", "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird", "Logging",
+            "SchemaRegistry", "DataContracts", "Transport", "HTTPRouting", "Markdown", "Telemetry", "MyelinClient",
+            "Tables", "UsageStore", "PortalAPI", "PortalService", "DequeModule", "HTTPTypes", "Hummingbird", "Logging",
             "Mustache", "NIOCore", "OrderedCollections",
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Adoption/Templates",
             "Subjects/Applications/Snippets", "Subjects/Applications/Templates", "Subjects/Completeness/Templates",
-            "Subjects/Home/Templates", "Subjects/Ledger/Templates", "Subjects/Lineage/Templates",
-            "Subjects/Notices/Templates", "Subjects/Platform/Templates", "Subjects/Products/Templates",
-            "Subjects/Records/Templates", "Subjects/Requests/Templates", "Subjects/Retirement/Templates",
-            "Subjects/Schemas/Templates", "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
+            "Subjects/Contracts/Templates", "Subjects/Home/Templates", "Subjects/Ledger/Templates",
+            "Subjects/Lineage/Templates", "Subjects/Notices/Templates", "Subjects/Platform/Templates",
+            "Subjects/Products/Templates", "Subjects/Records/Templates", "Subjects/Requests/Templates",
+            "Subjects/Retirement/Templates", "Subjects/Schemas/Templates", "Subjects/Tenants/Templates",
+            "Subjects/Topics/Templates", "Views/Templates",
         ]),
     module(
         "Portal", .off,

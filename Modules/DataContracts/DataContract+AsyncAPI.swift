@@ -32,7 +32,9 @@ extension DataContract.Server {
         let server = JSONValue(omittingEmpty: [
             "host": .string(bootstrap), "protocol": usesTLS ? "kafka-secure" : "kafka",
             "security": [.reference("components/securitySchemes/key")],
-            "bindings": registryURL.map { .kafka(["schemaRegistryUrl": .string($0), "schemaRegistryVendor": "confluent"]) },
+            "bindings": registryURL.map {
+                .kafka(["schemaRegistryUrl": .string($0), "schemaRegistryVendor": "confluent"])
+            },
         ])
         return .object([JSONMember(environment, server)])
     }
@@ -48,7 +50,9 @@ extension TopicContract {
         ])
         return JSONValue(omittingEmpty: [
             "address": .string(name), "description": .filled(description), "messages": ["record": message],
-            "bindings": .kafka(["partitions": partitionCount.map { JSONValue($0) }, "topicConfiguration": configuration]),
+            "bindings": .kafka([
+                "partitions": partitionCount.map { JSONValue($0) }, "topicConfiguration": configuration,
+            ]),
             "x-classification": .filled(classification?.rawValue), "x-masked-fields": .texts(maskedFields),
             "x-service-levels": .array(serviceLevels),
         ])
@@ -114,7 +118,8 @@ extension JSONValue {
         case .object(let members):
             return .object(
                 members.map { member in
-                    guard member.name == "$ref", let target = member.value.stringValue, target == "#" || target.hasPrefix("#/")
+                    guard member.name == "$ref", let target = member.value.stringValue,
+                        target == "#" || target.hasPrefix("#/")
                     else { return JSONMember(member.name, member.value.rebasingReferences(to: root)) }
                     return JSONMember(member.name, .string(root + target.dropFirst()))
                 })

@@ -8,7 +8,9 @@ extension SchemaContract {
     /// The schema to register; nil if the file has only rules, or only repeats the fields of `present`.
     ///
     /// - Parameter present: The topic's latest schema.
-    public func definition(for topic: String, over present: SchemaContract?) throws(ContractRefusal) -> SchemaDefinition? {
+    public func definition(for topic: String, over present: SchemaContract?) throws(ContractRefusal)
+        -> SchemaDefinition?
+    {
         // JSON is the standard's default for a Kafka server.
         let format = format ?? present?.format ?? .json
         if let text { return SchemaDefinition(format, text, references: references) }
@@ -46,7 +48,8 @@ extension FieldTree {
     fileprivate func difference(from actual: FieldTree, at path: String = "") -> String? {
         let aspects = [
             ("logicalType", kind == actual.kind), ("required", isRequired == actual.isRequired),
-            ("description", documentation.words == actual.documentation.words), ("validValues", symbols == actual.symbols),
+            ("description", documentation.words == actual.documentation.words),
+            ("validValues", symbols == actual.symbols),
             ("logicalTypeOptions", options.map(\.comparable) == actual.options.map(\.comparable)),
         ]
         if !path.isEmpty, let aspect = aspects.first(where: { !$0.1 }) { return "'\(path)' differs in \(aspect.0)" }
@@ -87,7 +90,8 @@ extension FieldTree {
         let type = kind.map { JSONValue.string(format == nil ? $0.rawValue : "string") }
         let properties = kind == .object ? children : []
         let head = JSONValue(omittingEmpty: [
-            "type": type.map { isRequired ? $0 : [$0, "null"] }, "description": .filled(documentation), "format": format,
+            "type": type.map { isRequired ? $0 : [$0, "null"] }, "description": .filled(documentation),
+            "format": format,
             "enum": symbols.isEmpty ? nil : .array(symbols.map(JSONValue.string) + (isRequired ? [] : [.null])),
             "items": kind == .array ? children.first?.jsonSchema : nil,
             "properties": .object(properties.map { JSONMember($0.name, $0.jsonSchema) }),
@@ -128,7 +132,9 @@ extension FieldTree {
     /// The `physicalType` decides if it is one of Avro's for this kind.
     private func avroScalar() throws(ParseError) -> JSONValue {
         let (physical, width) = (typeName.lowercased().filter { $0 != " " }, JSONValue.object(keywords)["format"])
-        func logical(_ name: String, _ base: String) -> JSONValue { ["type": .string(base), "logicalType": .string(name)] }
+        func logical(_ name: String, _ base: String) -> JSONValue {
+            ["type": .string(base), "logicalType": .string(name)]
+        }
         switch kind {
         case .boolean: return "boolean"
         case .string: return physical == "uuid" ? logical("uuid", "string") : physical == "bytes" ? "bytes" : "string"
@@ -142,7 +148,9 @@ extension FieldTree {
         case .date: return logical("date", "int")
         case .time: return physical == "time-micros" ? logical(physical, "long") : logical("time-millis", "int")
         case .timestamp:
-            let isAvro = ["millis", "micros", "nanos"].contains { physical.trimmingPrefix("local-") == "timestamp-\($0)" }
+            let isAvro = ["millis", "micros", "nanos"].contains {
+                physical.trimmingPrefix("local-") == "timestamp-\($0)"
+            }
             return logical(isAvro ? physical : "timestamp-millis", "long")
         case .object, .array, nil: throw ParseError("Avro needs the 'logicalType' of '\(name)'")
         }

@@ -55,11 +55,13 @@ public struct TopicChanges: Sendable {
         if !ended.isEmpty { warnings.append("Pages will show \(ended.joined(separator: ", ")) of \(name).") }
     }
 
-    private mutating func compareStorage(from present: TopicContract?, to wanted: TopicContract) throws(ContractRefusal) {
+    private mutating func compareStorage(from present: TopicContract?, to wanted: TopicContract) throws(ContractRefusal)
+    {
         if let count = wanted.partitionCount, count != present?.partitionCount {
             if let old = present?.partitionCount {
                 guard count > old else {
-                    throw ContractRefusal("\(name) has \(old) partitions, and their number never falls", at: wanted.line)
+                    throw ContractRefusal(
+                        "\(name) has \(old) partitions, and their number never falls", at: wanted.line)
                 }
                 warnings.append("New records of a key may go to another partition of \(name) than its earlier ones.")
             }
@@ -89,7 +91,8 @@ public struct TopicChanges: Sendable {
         func whom(_ group: String?) -> String { group.map { "the consumer group \($0)" } ?? "every consumer group" }
         if let completeness, completeness != present?.completeness {
             sentences.append(
-                "Promise that \(completeness.percentage) % of the records of \(name) reach \(whom(completeness.group)).")
+                "Promise that \(completeness.percentage) % of the records of \(name) reach \(whom(completeness.group))."
+            )
         }
         if let freshness, freshness != present?.freshness {
             func time(_ minutes: Int64) -> String { RetentionText.text(milliseconds: minutes * 60_000) }

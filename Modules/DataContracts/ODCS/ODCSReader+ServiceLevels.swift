@@ -20,7 +20,10 @@ extension ODCSReader {
         for node in nodes {
             let members = try node.members(
                 of: "a service level",
-                ["property", "value", "valueExt", "unit", "element", "id", "driver", "description", "scheduler", "schedule"])
+                [
+                    "property", "value", "valueExt", "unit", "element", "id", "driver", "description", "scheduler",
+                    "schedule",
+                ])
             let name = try node.required("property", of: "a service level").text()
             guard var level = ServiceLevel(rawValue: name.folded) ?? ServiceLevel.synonyms[name.folded] else {
                 omit("service level '\(name.prefix(60))'", node)

@@ -23,7 +23,9 @@ extension ODCSReader {
         let what = "an object of 'schema'"
         let members = try members(
             of: node, what,
-            taking: ["name", "physicalName", "logicalType", "physicalType", "description", "properties", "customProperties"],
+            taking: [
+                "name", "physicalName", "logicalType", "physicalType", "description", "properties", "customProperties",
+            ],
             omitting: Self.omittedOfElements + ["dataGranularityDescription", "quality"])
         guard contract.topics.count < Product.topicCountMax else {
             throw ContractRefusal("a product has at most \(Product.topicCountMax) topics", at: node.line)
@@ -85,7 +87,8 @@ extension ODCSReader {
     {
         var (fields, names) = ([FieldTree](), Set<String>())
         for node in list.items {
-            let name = try node.required(node["physicalName"] == nil ? "name" : "physicalName", of: "a property").verbatim()
+            let name = try node.required(node["physicalName"] == nil ? "name" : "physicalName", of: "a property")
+                .verbatim()
             guard names.insert(name).inserted else {
                 throw ContractRefusal("the property '\(name.prefix(60))' stands here twice", at: node.line)
             }

@@ -51,7 +51,8 @@ public struct ODCSReader {
         let server = members["servers"]?.items.first { (try? $0["type"]?.text().folded) == "kafka" }
         for object in members["schema"]?.items ?? [] { try readTopic(object, format: server?["format"]) }
         guard !contract.topics.isEmpty || contract.state == .draft else {
-            throw ContractRefusal("the contract has no topic: list one under 'schema'", at: lines["schema"] ?? root.line)
+            throw ContractRefusal(
+                "the contract has no topic: list one under 'schema'", at: lines["schema"] ?? root.line)
         }
         try readServiceLevels(members["slaProperties"]?.items ?? [], element: members["slaDefaultElement"])
     }
@@ -62,7 +63,8 @@ public struct ODCSReader {
             if let found = root[key] { throw ContractRefusal("this is \(name); only ODCS is read", at: found.line) }
         }
         guard let kind = root["kind"], try kind.text().folded == "datacontract" else {
-            throw ContractRefusal("this is no ODCS contract, which has 'kind: DataContract'", at: (root["kind"] ?? root).line)
+            throw ContractRefusal(
+                "this is no ODCS contract, which has 'kind: DataContract'", at: (root["kind"] ?? root).line)
         }
         let version = try root.required("apiVersion", of: "the contract")
         guard try version.text().lowercased().trimmingPrefix("v").split(separator: ".").first == "3" else {

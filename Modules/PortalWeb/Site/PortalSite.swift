@@ -37,6 +37,8 @@ package struct PortalSite: Sendable {
         }
         var limits = HTTPLimits()
         limits.connectionCountMax = 2_000
+        // The encoding of a form can triple the size of a contract.
+        limits.uploadByteCountsMax = ["\(APIServer.prefix)contracts": 1 << 20, "\(PagePath.importContract)": 1 << 20]
         return try await HTTPListener.bind(
             host: host, port: port, limits: limits, tls: tls, refuse: Self.refuse, logger: service.logger,
             responder: router.buildResponder())

@@ -118,7 +118,7 @@ extension Rows {
     }
 
     /// The account of a tenant's member, unless it is disabled.
-    func member(_ email: String, of tenant: String) throws -> Account? {
+    public func member(_ email: String, of tenant: String) throws -> Account? {
         guard try find(Member.self, Member.id(tenant, email)) != nil else { return nil }
         return try find(Account.self, email).flatMap { $0.isDisabled ? nil : $0 }
     }

@@ -33,7 +33,9 @@ extension Comparison {
         return changes
     }
 
-    private func change(of product: DeclaredState.Product, from found: ProductView?, by edit: ProductEdit, _ fields: [Change.Field])
+    private func change(
+        of product: DeclaredState.Product, from found: ProductView?, by edit: ProductEdit, _ fields: [Change.Field]
+    )
         throws -> Change
     {
         guard found?.state != .retired else { throw impossible(product.place, "product '\(product.name)' is retired") }
@@ -92,7 +94,8 @@ extension Comparison {
         }
         let owner = found?.tenant ?? planned?.tenant ?? ""
         guard owner != access.application.tenant else {
-            throw impossible(access.place, "\(access.application) needs no access to '\(name)': both are of tenant '\(owner)'")
+            throw impossible(
+                access.place, "\(access.application) needs no access to '\(name)': both are of tenant '\(owner)'")
         }
         let decides = role(in: owner) == .admin
         let wish = ProductAccessWish(application: "\(access.application)", purpose: access.purpose)

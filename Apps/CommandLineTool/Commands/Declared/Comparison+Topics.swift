@@ -111,7 +111,9 @@ private struct Edit {
     init(_ topic: DeclaredState.Topic, from found: TopicDetails?) {
         let live = found?.live
         body.description = fields.changed("description", found?.description, topic.description) { $0 }
-        body.classification = fields.changed("classification", found?.classification, topic.classification) { $0.rawValue }
+        body.classification = fields.changed("classification", found?.classification, topic.classification) {
+            $0.rawValue
+        }
         body.maskedFields = fields.changed("maskedFields", found?.maskedFields, topic.maskedFields) {
             $0.joined(separator: ", ")
         }

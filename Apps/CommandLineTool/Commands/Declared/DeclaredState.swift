@@ -67,7 +67,8 @@ struct DeclaredState {
     /// - Throws: `Failure.usage` with the file and line of an invalid or duplicate declaration.
     init(_ documents: [FileValue]) throws {
         for document in documents {
-            let lists = try document.fields("a file", ["tenants", "applications", "topics", "access", "products", "useCases"])
+            let lists = try document.fields(
+                "a file", ["tenants", "applications", "topics", "access", "products", "useCases"])
             tenants += try lists["tenants"]?.list("tenants").map(Tenant.init) ?? []
             applications += try lists["applications"]?.list("applications").map(Application.init) ?? []
             topics += try lists["topics"]?.list("topics").map(Topic.init) ?? []

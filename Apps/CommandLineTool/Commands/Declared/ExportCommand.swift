@@ -124,7 +124,8 @@ extension UseCaseView {
     fileprivate var declaration: JSONValue {
         .declaration([
             "name": .string(name), "description": .string(description), "stage": .string(stage.rawValue),
-            "value": value.map { ["kind": .string($0.kind.rawValue), "amountPerYear": .integer($0.amountPerYear)] } ?? .null,
+            "value": value.map { ["kind": .string($0.kind.rawValue), "amountPerYear": .integer($0.amountPerYear)] }
+                ?? .null,
             "effort": .optional(effort?.rawValue), "applications": .strings(applications),
         ])
     }
@@ -134,7 +135,8 @@ extension RequestView {
     /// The request as it would be declared in a file.
     fileprivate var declaration: JSONValue {
         .declaration([
-            "application": .optional(application), "topic": .string(topic), "product": .optional(product), "operation": .optional(operation?.rawValue),
+            "application": .optional(application), "topic": .string(topic), "product": .optional(product),
+            "operation": .optional(operation?.rawValue),
             "purpose": .string(purpose), "expires": .optional(expires?.text),
         ])
     }

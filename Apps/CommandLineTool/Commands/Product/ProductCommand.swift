@@ -16,6 +16,7 @@ struct ProductCommand: ParsableCommand {
             """,
         subcommands: [
             ProductList.self, ProductDescribe.self, ProductCreate.self, ProductUpdate.self, ProductPublish.self,
+            ProductExport.self, ProductImport.self,
             ProductAccess.self, ProductDeprecate.self, ProductRetire.self, ProductDelete.self, ProductGateCommand.self,
         ])
 }

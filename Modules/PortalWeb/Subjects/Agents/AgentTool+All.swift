@@ -17,6 +17,14 @@ extension AgentTool {
                 "Tells whose token you use, and the teams and roles of that person. Call it to learn the names of "
                     + "the user's teams, or why another tool was refused."),
             tool(
+                "describe_product", "GET products/{product}",
+                "Tells a data product's owner, state and topics, and its seven factors with what each one lacks. Call "
+                    + "it to judge whether data can be relied on."),
+            tool(
+                "get_contract", "GET products/{product}/contract",
+                "Gives a data product's contract in ODCS: the fields of its topics with their meaning, its objectives, "
+                    + "retention, servers and price. Call it before you write a program that reads the product."),
+            tool(
                 "search_topics", "GET topics",
                 "Searches the catalogue of all teams' topics by name, description and schema field. Call it to find data "
                     + "when you do not know a topic's exact name."),
@@ -67,6 +75,11 @@ extension AgentTool {
                 "Asks the owners of a topic to let an application of the user's team read or write it. `application` "
                     + "is a full name from list_applications, and `purpose` tells the owners why. Access begins only "
                     + "when they approve, unless the answer's `state` says that it is approved already."),
+            tool(
+                "request_product_access", "POST products/{product}/access",
+                "Asks the owners of a published data product to let an application of the user's team read all its "
+                    + "topics, also those that it gains later. Prefer it to request_access for a topic of a product. "
+                    + "`application` is a full name from list_applications, and `purpose` tells the owners why."),
         ]
     }
 }

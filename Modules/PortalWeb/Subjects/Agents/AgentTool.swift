@@ -12,6 +12,7 @@ internal import Transport
 struct AgentTool: Sendable {
     private static let pathSchemas: [String: JSONValue] = [
         "topic": ["type": "string", "description": "The topic's full name, such as payments.orders"],
+        "product": ["type": "string", "description": "The product's full name, such as payments.sales"],
         "group": ["type": "string", "description": "The consumer group's full name, such as reports.daily"],
         "tenant": ["type": "string", "description": "The team's name, such as payments"],
         "part": [

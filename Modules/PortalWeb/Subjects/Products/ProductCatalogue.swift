@@ -71,7 +71,7 @@ extension PortalPages {
         }
         let head = PageHead(
             heading: query.tenant.map { "Products of \($0)" } ?? "Products",
-            buttons: [PageLink("What publishing needs", .productGate)],
+            buttons: [PageLink("Import a contract", .importContract), PageLink("What publishing needs", .productGate)],
             mainAction: PageLink("New product", .newProduct),
             intro: isFiltered
                 ? "\(Words.count(Int64(total), "product")) found."

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import HTTPCalls
+import PortalAPI
+import Transport
+
+extension ContractFormat: ExpressibleByArgument {}
+
+struct ProductExport: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "export", abstract: "Writes a product's contract as ODCS 3.1 or AsyncAPI 3.0.",
+        discussion: """
+            It is made from the schemas, objectives and prices that are in force.
+
+            EXAMPLES:
+              myelin product export payments.sales > sales.odcs.yaml
+              myelin product export payments.sales --format asyncapi
+            """)
+
+    @Argument(help: "The product, as TENANT.NAME.")
+    var product: String
+
+    @Option(help: "The standard.")
+    var format = ContractFormat.odcs
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let call = PortalCall(.get, "products", product, "contract", query: ["format": format.rawValue])
+        try context.console.write(try await portal.success(of: call).body)
+    }
+}
+
+struct ProductImport: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import", abstract: "Creates or changes a product and its topics from an ODCS file.",
+        discussion: """
+            It shows the plan, and asks. What the file leaves open stays as it is, and no topic is deleted.
+
+            EXAMPLES:
+              myelin product import sales.odcs.yaml --dry-run
+              myelin product import sales.odcs.yaml --tenant payments --yes
+            """)
+
+    @Argument(help: "A contract in YAML or JSON, or - for standard input.", completion: .file())
+    var file: String
+
+    @Option(help: "The tenant that gets the product. Without it: the one that the file names.", completion: .tenants)
+    var tenant: String?
+
+    @Flag(help: "Confirm that the product's readers get a confidential or personal topic that the file adds.")
+    var sharesRestricted = false
+
+    @OptionGroup var environment: EnvironmentOptions
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let contract = try TextFile(file, in: context)
+        var plan = try await send(contract, to: ["contracts", "check"], at: portal)
+        if !confirmation.validateOnly, !plan.changes.isEmpty {
+            try context.confirm(plan.lines(on: context.terminal), "Go on?", unless: confirmation.yes)
+            plan = try await send(contract, to: ["contracts"], at: portal)
+        }
+        try context.show(plan, as: outputOptions.output)
+    }
+
+    private func send(_ contract: TextFile, to path: [String], at portal: PortalSession) async throws
+        -> Verbatim<ContractPlanView>
+    {
+        let body = ContractImport(
+            contract: contract.text + "\n", tenant: tenant, sharesRestricted: sharesRestricted ? true : nil)
+        do {
+            return try await portal.call(
+                PortalCall(.post, path, query: [("environment", environment.environment)], body: body))
+        } catch let failure as Failure where failure.message.hasPrefix("'contract' ") {
+            // Editors and pipelines link `file:line`.
+            let cause = failure.message.trimmingPrefix("'contract'")
+            throw Failure.usage("\(contract.name):\(cause.trimmingPrefix(" line "))")
+        }
+    }
+}
+
+extension ContractPlanView: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        .sections(
+            changes.isEmpty ? ["\(product) is as the file says".printable] : changes.map(\.printable),
+            warnings.map { TextStyle.warning.applied(to: $0.printable, on: terminal) }, notes.map(\.printable))
+    }
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DataContracts
+internal import PortalAPI
+internal import Primitives
+internal import SchemaRegistry
+internal import Tenancy
+internal import Text
+
+extension ContractPlanner {
+    /// - Parameter name: The topic's full name in this portal.
+    mutating func compare(_ topic: TopicContract, as name: String) async throws {
+        guard !topics.contains(name) else { throw ContractRefusal("topic \(name) stands here twice", at: topic.line) }
+        topics.append(name)
+        var wanted = topic
+        wanted.name = name
+        let present = try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await terms(of: name) }
+        let changes = try TopicChanges(from: present, to: wanted)
+        let edits = changes.edit == TopicEdit() ? [] : [ContractPlan.Step.editTopic(name, changes.edit)]
+        let steps =
+            (changes.creation.map { [.createTopic($0)] } ?? edits)
+            + (changes.objectives.map { [.setObjectives($0.completeness, $0.freshness, topic: name)] } ?? [])
+        try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await check(steps) }
+        plan.changes += changes.sentences
+        plan.warnings += changes.warnings
+        plan.steps += steps.map { ($0, topic.line) }
+        if topic.isWithheld {
+            plan.notes.append("The file lacks the schemas and masks of \(name): they were withheld.")
+        }
+        // Keys are validated to the depth of values, so values come first.
+        for part in [RecordPart.value, .key] {
+            guard let schema = wanted.schemas[part] else { continue }
+            try await ContractRefusal.locating(at: schema.line, "the \(part) schema of \(name)") {
+                try await compare(schema, as: part, of: name, with: present)
+            }
+        }
+    }
+
+    /// Nil if there is no such topic.
+    private func terms(of name: String) async throws -> TopicContract? {
+        try await service.lookAgain(at: name, in: environment)
+        let id = OwnedTopic.id(environment.name, name)
+        guard let topic = try await service.store.read({ try $0.find(OwnedTopic.self, id) }) else { return nil }
+        guard topic.tenant == plan.tenant else { throw TenancyRefusal.conflict("it does not belong to \(plan.tenant)") }
+        guard topic.state == .ready else { throw TenancyRefusal.conflict("it is being changed: try again") }
+        return try await service.terms(of: topic, for: account)
+    }
+
+    /// Asks the portal's rules and the cluster's policies.
+    private func check(_ steps: [ContractPlan.Step]) async throws {
+        try await service.store.read { [plan, account] rows in
+            var draft = Draft(rows, at: .now)
+            for step in steps { try draft.rehearse(step, of: plan, by: account) }
+        }
+        var violations: [TopicViolation] = []
+        if case .createTopic(let topic)? = steps.first {
+            violations = try await service.violations(of: topic, of: plan.tenant, in: plan.environment, by: account)
+        } else if case .editTopic(let name, let edit)? = steps.first {
+            violations = try await service.violations(of: edit, to: name, in: plan.environment, by: account)
+        }
+        guard let violation = violations.first else { return }
+        guard violation.isNegotiable else { throw violation.refusal }
+        throw TenancyRefusal.conflict("\(violation.message). For an exception, ask for the topic by itself first")
+    }
+
+    // MARK: Schemas
+
+    private mutating func compare(
+        _ wanted: SchemaContract, as part: RecordPart, of topic: String, with terms: TopicContract?
+    )
+        async throws
+    {
+        let (present, what) = (terms?.schemas[part], part == .key ? "key schema of \(topic)" : "schema of \(topic)")
+        if let definition = try wanted.definition(for: topic, over: present) {
+            let parsed = try await parse(definition, at: wanted.line)
+            try wanted.checkFields(against: parsed)
+            if wanted.text == nil, wanted.fields?.hasLimits(beyond: definition.format) == true {
+                plan.notes.append("Avro has no place for the limits and valid values in the \(what).")
+            }
+            var isNew = parsed.canonicalText != present?.text || definition.references != present?.references
+            if isNew, present != nil { isNew = try await isNext(definition, as: part, of: topic, what) }
+            if isNew {
+                let title = [.avro: "Avro", .json: "JSON Schema", .protobuf: "Protobuf"][definition.format] ?? ""
+                plan.changes.append("Register \(present == nil ? "the" : "a new version of the") \(what) (\(title)).")
+                plan.steps.append((.register(definition, part, topic: topic), wanted.line))
+            }
+        } else if present == nil {
+            throw ContractRefusal("the \(what) has neither 'text' nor 'properties'", at: wanted.line)
+        }
+        var rules = SchemaRulesEdit(level: nil, validation: nil, deadLetterTopic: nil)
+        if let level = wanted.compatibility, level != present?.compatibility {
+            rules.level = level
+            plan.changes.append("Set the compatibility of the \(what) to \(level.rawValue).")
+        }
+        if let depth = wanted.validation.flatMap(SchemaValidation.init), depth.rawValue != present?.validation ?? "off"
+        {
+            rules.validation = depth
+            let check = depth == .id ? "name" : "fit"
+            plan.changes.append(
+                depth == .off
+                    ? "Stop validating the \(part)s of \(topic)."
+                    : "Let the brokers take only \(part)s that \(check) the \(what).")
+        }
+        guard rules.level != nil || rules.validation != nil else { return }
+        plan.steps.append((.editRules(rules, part, topic: topic), wanted.line))
+    }
+
+    private func parse(_ definition: SchemaDefinition, at line: Int?) async throws -> ParsedSchema {
+        do {
+            return try await VisibleRegistry(environment: environment, store: service.store, account: account)
+                .parse(definition)
+        } catch let error as ParseError {
+            throw ContractRefusal("this gives no valid \(definition.format.rawValue) schema: \(error)", at: line)
+        }
+    }
+
+    /// Whether a schema becomes the next version. The level that is in force decides, not the one in the file.
+    private mutating func isNext(_ definition: SchemaDefinition, as part: RecordPart, of topic: String, _ what: String)
+        async throws -> Bool
+    {
+        let check = try await service.check(definition, as: part, of: topic, in: plan.environment, by: account)
+        if let objection = check.objection {
+            let reason = objection.reasons.first.map { ": \($0.message)" } ?? ""
+            throw TenancyRefusal.conflict("it is not \(check.level.rawValue) compatible with the present one\(reason)")
+        }
+        if let number = check.existingNumber, number != check.latestNumber {
+            plan.notes.append("The file has version \(number) of the \(what). A later one is in force, and stays so.")
+        }
+        for (breakage, role) in [(check.readers, "readers"), (check.writers, "writers")] {
+            guard let reason = breakage?.reasons.first else { continue }
+            plan.warnings.append("The new \(what) breaks \(role) that are not updated: \(reason.message)")
+        }
+        return check.existingNumber == nil
+    }
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DataContracts
+internal import Primitives
+package import Tenancy
+
+extension SelfService {
+    /// Compares an ODCS file with what is in force, and changes nothing.
+    ///
+    /// - Parameters:
+    ///   - tenant: Nil for the one that the file names.
+    ///   - environment: Nil for that of the product, or the first one if the product is new.
+    /// - Throws: `TenancyRefusal.invalid` for the field `contract`, with line and cause.
+    package func planImport(of text: String, into tenant: String?, in environment: String?, by account: Account)
+        async throws -> ContractPlan
+    {
+        try await refusingFile {
+            let file = try ContractFile.read(text)
+            guard let tenant = tenant ?? file.contract.tenant?.lowercased() else {
+                throw TenancyRefusal.invalid(field: "tenant", "is missing, and the file names none", validValue: "")
+            }
+            var planner = try await ContractPlanner(file, into: tenant, in: environment, by: account, self)
+            try await planner.compare()
+            return planner.plan
+        }
+    }
+
+    /// Does what `planImport` says. Every step can be repeated, so a second call completes one that has failed.
+    ///
+    /// - Parameter sharesRestricted: Confirms `ContractPlan.sharesRestricted`.
+    package func importContract(
+        _ text: String, into tenant: String?, in environment: String?, sharesRestricted: Bool, by account: Account
+    ) async throws -> ContractPlan {
+        var plan = try await planImport(of: text, into: tenant, in: environment, by: account)
+        guard sharesRestricted || !plan.sharesRestricted else {
+            throw TenancyRefusal.invalid(
+                field: "sharesRestricted",
+                "has to confirm that the product's readers get confidential or personal data",
+                validValue: "")
+        }
+        try await refusingFile {
+            for (step, line) in plan.steps {
+                try await ContractRefusal.locating(at: line, "the import stopped halfway") {
+                    try await perform(step, of: &plan, by: account)
+                }
+            }
+        }
+        return plan
+    }
+
+    private func perform(_ step: ContractPlan.Step, of plan: inout ContractPlan, by account: Account) async throws {
+        let (product, environment) = (plan.product, plan.environment)
+        switch step {
+        case .createTopic(let topic):
+            guard case .created = try await createTopic(topic, of: plan.tenant, in: environment, by: account) else {
+                throw TenancyRefusal.conflict("topic '\(topic.name)' waits for an exception from a policy")
+            }
+        case .editTopic(let name, let edit): _ = try await updateTopic(name, in: environment, edit, by: account)
+        case .register(let definition, let part, let topic):
+            _ = try await register(definition, as: part, of: topic, in: environment, by: account)
+        case .editRules(let edit, let part, let topic):
+            try await editRules(edit, for: part, of: topic, in: environment, by: account)
+        case .setObjectives(let completeness, let freshness, let topic):
+            try await setObjectives(
+                of: topic, in: environment, completeness: completeness, freshness: freshness, by: account)
+        case .createProduct(let edit):
+            plan.state = try await createProduct(product, of: plan.tenant, in: environment, edit, by: account).state
+        case .editProduct(let edit): _ = try await updateProduct(product, edit, by: account)
+        case .publish:
+            do {
+                plan.state = try await publishProduct(product, by: account).state
+            } catch TenancyRefusal.invalid(let field, let rule, _) {
+                plan.warnings.append("\(product) stays a draft: \(field == "product" ? "it" : "'\(field)'") \(rule)")
+            }
+        case .deprecate(let end, let successor):
+            guard plan.state != .draft else { return }
+            plan.state = try await deprecateProduct(product, until: end, successor: successor, by: account).state
+        }
+    }
+
+    private func refusingFile<Value>(_ body: () async throws -> Value) async throws -> Value {
+        do {
+            return try await body()
+        } catch let refusal as ContractRefusal {
+            throw TenancyRefusal.invalid(field: "contract", "\(refusal)", validValue: "")
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import DataContracts
+internal import Ledger
+internal import PortalAPI
+internal import Primitives
+internal import SchemaRegistry
+package import Tenancy
+internal import Text
+internal import Usage
+
+extension SelfService {
+    /// A product's contract, from what is in force now. It lacks the schemas that the account may not see.
+    package func contract(ofProduct name: String, for account: Account) async throws -> DataContract {
+        var (contract, product, topics) = try await store.read { rows in
+            let product = try rows.product(name, for: account)
+            return (try rows.contract(of: product), product, try rows.topics(of: product))
+        }
+        let environment = try self.environment(product.environment)
+        try await environment.probeIfSilent()
+        contract.server = try await environment.server()
+        contract.topics = try await withThrowingTaskGroup(of: TopicContract.self) { group in
+            for topic in topics { group.addTask { try await terms(of: topic, for: account) } }
+            return try await group.reduce(into: []) { $0.append($1) }.sorted { $0.name < $1.name }
+        }
+        return contract
+    }
+
+    func terms(of topic: OwnedTopic, for account: Account) async throws -> TopicContract {
+        let (objectives, role) = try await store.read {
+            (try $0.objectives(of: topic), try $0.role(of: account, in: topic.tenant))
+        }
+        let registry = try registry(of: topic, for: account)
+        let live = try await registry.environment.topic(topic.name, readers: false)
+        var terms = TopicContract(name: topic.name)
+        (terms.description, terms.classification) = (topic.description, topic.classification)
+        (terms.completeness, terms.freshness) = (objectives?.completeness?.target, objectives?.freshness?.target)
+        terms.partitionCount = Int32(clamping: live.partitionCount)
+        terms.cleanupPolicy = live.settings["cleanup.policy"]
+        terms.retentionMilliseconds = live.settings["retention.ms"].flatMap { Int64($0) }
+        do {
+            for part in RecordPart.allCases {
+                terms.schemas[part] = try await registry.terms(part, of: topic.name, isOwner: role != nil)
+                terms.schemas[part]?.validation = SchemaValidation(of: part, in: live.settings).rawValue
+            }
+            // Masks name fields, so they are withheld with the schemas.
+            terms.maskedFields = topic.maskedFields
+        } catch TenancyRefusal.forbidden {
+            (terms.schemas, terms.isWithheld) = ([:], true)
+        }
+        return terms
+    }
+}
+
+extension VisibleRegistry {
+    /// Nil if the part has no schema.
+    fileprivate func terms(_ part: RecordPart, of topic: String, isOwner: Bool) async throws -> SchemaContract? {
+        let subject = try await subject(part, of: topic, recent: 1)
+        guard let latest = subject.recent.first else { return nil }
+        var parsed: ParsedSchema?
+        do {
+            parsed = try await isOwner ? parseOwn(latest) : parse(latest.definition, in: latest.subject.context)
+        } catch  where error is TenancyRefusal || error is ParseError {
+            // The contract then has the schema's own text, as its page does, and no fields.
+        }
+        var terms = SchemaContract(latest.definition, parsed: parsed)
+        terms.compatibility = subject.level
+        return terms
+    }
+}
+
+extension ClusterEnvironment {
+    /// Nil if applications cannot log in anywhere.
+    fileprivate func server() async throws -> DataContract.Server? {
+        do {
+            let endpoint = try await clientEndpoint()
+            return DataContract.Server(
+                environment: name, bootstrap: endpoint.servers, usesTLS: endpoint.securityProtocol == "SASL_SSL",
+                registryURL: await registryURL())
+        } catch ClusterTrouble.noLoginListener { return nil }
+    }
+}
+
+extension StoredRows {
+    /// What rows alone say. The price is that of reading, in the first tier of the default plan.
+    fileprivate func contract(of product: Product) throws -> DataContract {
+        var contract = DataContract(name: String(product.name.dropFirst(product.tenant.count + 1)))
+        (contract.tenant, contract.state, contract.owner) = (product.tenant, product.state, product.owner)
+        (contract.description, contract.domain, contract.tags) = (product.description, product.domain, product.tags)
+        contract.contact = try find(Tenant.self, product.tenant)?.contact
+        contract.end = (product.retiredAt ?? product.endsAt).map { Moment($0).text }
+        contract.successor = try successor(of: product)?.name
+        let tariff = try tariff(of: .current, at: .now)
+        let rate = tariff.prices.plans.first?.rates.first { $0.meter == .bytesOut }
+        contract.price = DataContract.Price(
+            amount: rate?.tiers.first?.price.description ?? "0", currency: "\(tariff.currency)", unit: "GiB read")
+        return contract
+    }
+}

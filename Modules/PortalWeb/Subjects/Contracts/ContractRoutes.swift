@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import DataContracts
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    private static let format = Parameter("format", ContractFormat.self, meaning: "The standard; absent: odcs")
+
+    var contractRoutes: [Route] {
+        [
+            Route(
+                .get, "products/{product}/contract", "A product's contract, as ODCS 3.1 or AsyncAPI 3.0", .account,
+                query: [Self.format], use: contract
+            ).offered(on: .contract(of: ":product"), by: "product export"),
+            Route(
+                .post, "contracts", "Create or change a product and its topics from an ODCS file", .developer,
+                query: [.environment], use: importContract
+            ).offered(on: .importContract, by: "product import"),
+            Route(
+                .post, "contracts/check", "What importing an ODCS file would do; nothing is changed", .developer,
+                query: [.environment], use: planImport
+            ).offered(on: .importContract, by: "product import"),
+        ]
+    }
+
+    private func contract(_ call: Call) async throws -> ContractDownload {
+        let (name, format) = (try call.path("product"), try call.choice(ContractFormat.self, Self.format) ?? .odcs)
+        let contract = try await service.contract(ofProduct: name, for: call.account)
+        return ContractDownload(name: "\(name).\(format.rawValue).yaml", text: try format.text(of: contract))
+    }
+
+    /// An import makes many changes and can be repeated, so it takes the service without an idempotency key.
+    private func importContract(_ call: Call, _ body: ContractImport) async throws -> OK<ContractPlanView> {
+        let plan = try await service.importContract(
+            body.contract, into: body.tenant, in: call.query(.environment),
+            sharesRestricted: body.sharesRestricted ?? false, by: call.account)
+        return OK(ContractPlanView(plan))
+    }
+
+    private func planImport(_ call: Call, _ body: ContractImport) async throws -> OK<ContractPlanView> {
+        let plan = try await service.planImport(
+            of: body.contract, into: body.tenant, in: call.query(.environment), by: call.account)
+        return OK(ContractPlanView(plan))
+    }
+}
+
+extension ContractFormat {
+    func text(of contract: DataContract) throws -> String {
+        try self == .odcs ? ContractFile.odcs(of: contract) : ContractFile.asyncAPI(of: contract)
+    }
+}
+
+extension ContractPlanView {
+    fileprivate init(_ plan: ContractPlan) {
+        self.init(
+            product: plan.product, environment: plan.environment, state: plan.state, changes: plan.changes,
+            warnings: plan.warnings, notes: plan.notes)
+    }
+}
+
+/// A file of YAML that a browser saves.
+private struct ContractDownload: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "application/yaml")]
+
+    /// Has no characters that need quoting in a header.
+    let name: String
+    let text: String
+
+    var content: (any APIBody)? { ContractText(contract: text) }
+
+    func response() -> Response {
+        Response(
+            status: .ok,
+            headers: [
+                .contentType: "application/yaml; charset=utf-8", .cacheControl: "no-store",
+                .contentDisposition: "attachment; filename=\"\(name)\"",
+            ], body: ResponseBody(byteBuffer: ByteBuffer(string: text)))
+    }
+}
