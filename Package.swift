@@ -225,7 +225,7 @@ let modules: [Target] = [
         [
             "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
             "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry", "DataContracts",
-            "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Telemetry", "AdminClient",
+            "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Markdown", "Telemetry", "AdminClient",
             "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI", "Logging", "OrderedCollections",
             "Yams",
         ]),
@@ -239,12 +239,12 @@ let modules: [Target] = [
         ],
         embed: [
             "Pages/Assets", "Pages/Templates", "Subjects/Accounts/Templates", "Subjects/Adoption/Templates",
-            "Subjects/Applications/Snippets", "Subjects/Applications/Templates", "Subjects/Completeness/Templates",
-            "Subjects/Contracts/Templates", "Subjects/Home/Templates", "Subjects/Ledger/Templates",
-            "Subjects/Lineage/Templates", "Subjects/Notices/Templates", "Subjects/Platform/Templates",
-            "Subjects/Products/Templates", "Subjects/Records/Templates", "Subjects/Requests/Templates",
-            "Subjects/Retirement/Templates", "Subjects/Schemas/Templates", "Subjects/Tenants/Templates",
-            "Subjects/Topics/Templates", "Views/Templates",
+            "Subjects/Applications/Snippets", "Subjects/Applications/Templates", "Subjects/Community/Templates",
+            "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Home/Templates",
+            "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
+            "Subjects/Platform/Templates", "Subjects/Products/Templates", "Subjects/Records/Templates",
+            "Subjects/Requests/Templates", "Subjects/Retirement/Templates", "Subjects/Schemas/Templates",
+            "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
         ]),
     module(
         "Portal", .off,

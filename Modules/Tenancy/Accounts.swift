@@ -134,6 +134,7 @@ extension Draft {
         for request in try all(JoinRequest.self, where: "account", is: account.email) {
             try endJoinRequest(of: account.email, to: request.tenant)
         }
+        for follow in try all(Follow.self, where: "account", is: account.email) { delete(follow) }
         if let mailbox = try find(Mailbox.self, account.email) { delete(mailbox) }
         delete(account)
         put(FormerAddress(account.email))

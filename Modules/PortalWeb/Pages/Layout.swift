@@ -11,9 +11,14 @@ struct Layout: PageContent {
         let waiting: Int?
     }
 
+    struct Section: Sendable {
+        let caption: String?
+        let entries: [Entry]
+    }
+
     var assetVersion = PageFile.version
     let homeHref = PagePath.home
-    let searchHref = PagePath.topics
+    let searchHref = PagePath.search
     let accountHref = PagePath.account
     let helpHref = PagePath.help
     let apiHref = PagePath.apiDescription
@@ -29,19 +34,26 @@ struct Layout: PageContent {
     var person: String?
     var isAccount = false
     var search = ""
-    var menu: [Entry] = []
+    var menu: [Section] = []
+    /// The count of requests to decide, which a closed menu shows too.
+    var waitingInAll: Int?
     var crumbs: [PageLink] = []
 
-    static func entries(at current: PageView.Place, waiting: Int, isAdministrator: Bool) -> [Entry] {
-        let places: [PageView.Place] = [
-            .home, .products, .topics, .groups, .applications, .requests, .teams, .costs, .useCases, .patterns,
-            .community, .adoption,
+    /// The places, by what people come for.
+    static func menu(at current: PageView.Place, waiting: Int, isAdministrator: Bool) -> [Section] {
+        let sections: [(String?, [PageView.Place])] = [
+            (nil, [.home]), ("Discover", [.products, .topics, .patterns, .community]),
+            ("Operate", [.applications, .groups, .requests, .teams]),
+            ("Steer", [.useCases, .costs, .adoption] + (isAdministrator ? [.admin] : [])),
         ]
-        return (places + (isAdministrator ? [.admin] : [])).compactMap { place in
-            guard let link = place.link else { return nil }
-            return Entry(
-                label: link.label, href: link.href, isCurrent: place == current,
-                waiting: place == .requests && waiting > 0 ? waiting : nil)
+        return sections.map { caption, places in
+            let entries = places.compactMap { place -> Entry? in
+                guard let link = place.link else { return nil }
+                return Entry(
+                    label: link.label, href: link.href, isCurrent: place == current,
+                    waiting: place == .requests && waiting > 0 ? waiting : nil)
+            }
+            return Section(caption: caption, entries: entries)
         }
     }
 }
@@ -60,7 +72,7 @@ struct Setback: Sendable {
 
 /// A confirmation that the next page shows after a form was submitted.
 enum PageNotice: String, Sendable {
-    case saved, removed, asked, revoked, approved, rejected, deleted
+    case saved, removed, asked, revoked, approved, rejected, deleted, followed, unfollowed
 
     var text: String {
         switch self {
@@ -71,6 +83,8 @@ enum PageNotice: String, Sendable {
         case .approved: "Approved. It takes effect within seconds."
         case .rejected: "Rejected."
         case .deleted: "Deleted."
+        case .followed: "You follow this now, and get a notice when somebody writes about it."
+        case .unfollowed: "You no longer follow it."
         }
     }
 }

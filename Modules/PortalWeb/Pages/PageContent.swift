@@ -19,7 +19,7 @@ package struct PageExample: Sendable {
     private static let shared: [any PageContent.Type] = [
         Layout.self, Trouble.self, FormView.self, ReportView.self, PageHead.self, Stack.self, Refreshing.self,
         Panel.self, Tiles.self, TableView.self, ListView.self, Properties.self, Callout.self, CodeBlock.self,
-        ActionView.self, PostButton.self, Prose.self,
+        ActionView.self, PostButton.self, Prose.self, Pager.self,
     ]
 
     package static var all: [PageExample] { contents.flatMap { examples(of: $0) } }

@@ -42,7 +42,8 @@ struct PortalPages: Sendable {
             layout.isAccount = page.place == .account
             layout.clustersHref = session.account.isPlatformAdmin ? .admin : nil
             layout.search = page.search
-            layout.menu = Layout.entries(
+            layout.waitingInAll = waiting > 0 ? waiting : nil
+            layout.menu = Layout.menu(
                 at: page.place, waiting: waiting, isAdministrator: session.account.isPlatformAdmin)
         }
         if let visit { layout.crumbs = siteMap.crumbs(to: page, at: visit.path, in: visit.environment) }

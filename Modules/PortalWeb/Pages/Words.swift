@@ -111,6 +111,8 @@ package enum Words {
             ? "\((tenths + 5) / 10) \(units[unit])" : "\(tenths / 10).\(tenths % 10) \(units[unit])"
     }
 
+    static func capitalized(_ text: String) -> String { text.prefix(1).uppercased() + text.dropFirst() }
+
     /// Turns a refusal's message into a sentence. The pages say "team" where the API says "tenant".
     package static func sentence(_ text: String) -> String {
         let text = text.split(separator: " ", omittingEmptySubsequences: false).map { word in

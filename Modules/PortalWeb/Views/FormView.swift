@@ -28,6 +28,8 @@ struct FormView: PageContent {
     var cancelHref: PagePath?
     /// Whether the form stands below the head of a page, for example in a tab. Its heading may then be empty.
     var isPart = false
+    /// The HTML of what the user is writing, for a form that shows it; empty while there is nothing to show.
+    var preview: String?
 }
 
 /// One question of a form.

@@ -9,7 +9,8 @@ extension Layout {
             assetVersion: "1", title: "Topics", content: "<h1>Topics</h1>", outages: ["Two of three brokers are down."],
             clustersHref: .admin, notice: "Saved.",
             setback: Setback(cause: "The name is too long.", culprit: "name"), person: "Ann Lee",
-            isAccount: true, search: "orders", menu: entries(at: .topics, waiting: 2, isAdministrator: true),
+            isAccount: true, search: "orders", menu: menu(at: .topics, waiting: 2, isAdministrator: true),
+            waitingInAll: 2,
             crumbs: [PageLink("Home", .home), PageLink("Topics", .topics, isCurrent: true)]),
         Layout(
             assetVersion: "1", title: "Sign in", content: "<h1>Sign in</h1>"),

@@ -10,20 +10,25 @@ public enum Audience: Hashable, Sendable {
     case platform
     /// One person, by email.
     case account(String)
-    /// The other tenants that have access to the notice's topic, or have lately read or written it. A job finds them,
-    /// and gives each a copy of the notice.
+    /// The other tenants that have access to the notice's topics, or have lately read or written them. A job finds
+    /// them, and gives each a copy of the notice.
     case topicUsers
+    /// The people who follow the thing with this `Reference.key`.
+    case followers(of: String)
 
     /// The tenant whose webhooks get the notice.
     public var tenant: String? {
         switch self {
         case .team(let name), .admins(let name): name
-        case .platform, .account, .topicUsers: nil
+        case .platform, .account, .topicUsers, .followers: nil
         }
     }
 }
 
 extension Audience: RawRepresentable, Codable, CustomStringConvertible {
+    /// Followers are stored as an account that cannot exist, since an earlier release reads no other kind of audience.
+    private static let followersPrefix = "followers/"
+
     public var description: String { rawValue }
 
     public var rawValue: String {
@@ -33,6 +38,7 @@ extension Audience: RawRepresentable, Codable, CustomStringConvertible {
         case .platform: "platform"
         case .account(let email): "account:\(email)"
         case .topicUsers: "users"
+        case .followers(let key): "account:\(Self.followersPrefix)\(key)"
         }
     }
 
@@ -43,6 +49,8 @@ extension Audience: RawRepresentable, Codable, CustomStringConvertible {
         case "team": self = .team(name)
         case "admins": self = .admins(of: name)
         case "platform": self = .platform
+        case "account" where name.hasPrefix(Self.followersPrefix):
+            self = .followers(of: String(name.dropFirst(Self.followersPrefix.count)))
         case "account": self = .account(name)
         case "users": self = .topicUsers
         default: return nil
@@ -59,6 +67,6 @@ extension Rows {
             audiences.append(.team(member.tenant))
             if member.role == .admin { audiences.append(.admins(of: member.tenant)) }
         }
-        return audiences
+        return audiences + (try all(Follow.self, where: "account", is: account.email)).map { .followers(of: $0.key) }
     }
 }

@@ -65,7 +65,7 @@ extension Draft {
         let told = try notices(of: original.key).filter { $0.raisedAt >= original.raisedAt }.map(\.audience)
         for tenant in tenants where !told.contains(.team(tenant)) {
             var notice = original
-            notice.audience = .team(tenant)
+            (notice.audience, notice.otherTopics) = (.team(tenant), nil)
             try post(notice, isCondition: original.isCondition)
         }
     }
@@ -87,8 +87,10 @@ extension Rows {
     /// - Parameter observed: The tenants whose applications have lately read or written the topic.
     public func tenantsUsing(topicOf notice: Notice, observed: Set<String>) throws -> [String] {
         guard let topic = notice.topic else { return [] }
-        let granted = try grants(in: AccessScope(environment: topic.environment, topic: topic.name))
-            .compactMap { try find(ClientApplication.self, ClientApplication.id($0.environment, $0.application)) }
+        let granted = try notice.topics.flatMap {
+            try grants(in: AccessScope(environment: $0.environment, topic: $0.name))
+        }
+        .compactMap { try find(ClientApplication.self, ClientApplication.id($0.environment, $0.application)) }
         let told = try all(Notice.self, where: "key", is: notice.key).filter(hasItsAudience)
         return try observed.union(granted.map(\.tenant)).union(told.compactMap(\.audience.tenant))
             .filter { try $0 != topic.tenant && find(Tenant.self, $0) != nil }.sorted()

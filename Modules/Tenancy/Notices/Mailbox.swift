@@ -48,7 +48,7 @@ extension Rows {
     /// tenant's viewers get no mail, since they cannot act on it.
     public func mails(_ notice: Notice, to email: String) throws -> Bool {
         guard let account = try find(Account.self, email), !account.isDisabled, try mailbox(of: account).isOn,
-            try hasItsAudience(notice)
+            try hasItsAudience(notice), try concerns(notice, account)
         else { return false }
         let member = try notice.audience.tenant.flatMap { try find(Member.self, Member.id($0, email)) }
         guard account.provedAt != nil || member?.isVouchedFor == true else { return false }
@@ -57,6 +57,7 @@ extension Rows {
         case .admins: member?.role == .admin
         case .platform: account.isPlatformAdmin
         case .account(let email): account.has(email)
+        case .followers(let key): try find(Follow.self, Follow.id(email, key)) != nil
         case .topicUsers: false
         }
     }

@@ -41,6 +41,9 @@ public struct Notice: Row {
     public var path: String
     /// Required for `Audience.topicUsers`.
     public var topic: Topic?
+    /// Further topics of the same tenant whose users are in `Audience.topicUsers`.
+    public var otherTopics: [Topic]?
+    public var source: Source?
     /// The id of the request that it is about.
     public var request: String?
     /// Begins the `webhook-id`. A condition that is raised with another occurrence is delivered again.
@@ -58,6 +61,8 @@ public struct Notice: Row {
         (self.type, self.key, self.audience, self.about) = (type, key, audience, about)
         (self.text, self.path, self.topic, self.occurrence) = (text, path, topic, occurrence)
     }
+
+    public var topics: [Topic] { topic.map { [$0] + (otherTopics ?? []) } ?? [] }
 
     /// The notice as a condition that is shown without being stored.
     public func asCondition(since start: Timestamp) -> Notice {
@@ -90,7 +95,7 @@ extension Rows {
         var keys: Set<String> = []
         var notices: [Notice] = []
         for notice in found where notices.count < Self.noticeCountMax && !keys.contains(notice.key) {
-            guard try isCurrent(notice, at: now) else { continue }
+            guard try isCurrent(notice, at: now), try concerns(notice, account) else { continue }
             keys.insert(notice.key)
             notices.append(notice)
         }
@@ -120,7 +125,7 @@ extension Rows {
         case .team(let name), .admins(let name):
             try find(Tenant.self, name).map { $0.createdAt <= notice.raisedAt } ?? false
         case .account(let email): try find(Account.self, email)?.isMeant(by: email, at: notice.raisedAt) ?? false
-        case .platform, .topicUsers: true
+        case .platform, .topicUsers, .followers: true
         }
     }
 }

@@ -90,6 +90,11 @@ struct PortalSession: Sendable {
         return items
     }
 
+    /// The items of one call of a list, for lists that nobody reads to their end.
+    func firstPage<Item: Decodable>(_ call: PortalCall) async throws -> [Item] {
+        try await self.call(call, as: PortalList<Item>.self).items.compactMap(\.value)
+    }
+
     private func decode<Answer: Decodable>(_ answer: HTTPResponse) throws -> Answer {
         do {
             return try unknownWords.decode(Answer.self, from: Data(answer.body))

@@ -41,8 +41,10 @@ extension PortalWorker {
 
     fileprivate func distribute(_ notice: Notice) async throws {
         if notice.audience == .topicUsers {
-            let observed = await observedUsers(of: notice.topic)
-            let tenants = try await store.read { try $0.tenantsUsing(topicOf: notice, observed: observed) }
+            var observed: Set<String> = []
+            for topic in notice.topics { observed.formUnion(await observedUsers(of: topic)) }
+            let tenants = try await store.read { [observed] in try $0.tenantsUsing(topicOf: notice, observed: observed)
+            }
             for start in stride(from: 0, to: tenants.count, by: Self.copyCountMax) {
                 try await store.change { try $0.copy(notice, to: tenants[start...].prefix(Self.copyCountMax)) }
             }
@@ -52,9 +54,9 @@ extension PortalWorker {
     }
 
     /// Empty while the usage is not known, which its own job logs. The tenants with access must not wait for it.
-    private func observedUsers(of topic: Notice.Topic?) async -> Set<String> {
+    private func observedUsers(of topic: Notice.Topic) async -> Set<String> {
         let today = Day(.now)
-        guard let topic, let environment = try? service.environment(topic.environment),
+        guard let environment = try? service.environment(topic.environment),
             let flows = try? await service.flows(
                 of: .topic(topic.name), in: today.advanced(by: 1 - Self.useDayCount)...today, of: environment)
         else { return [] }
@@ -72,6 +74,7 @@ extension StoredRows {
                 try all(Member.self, where: "tenant", is: name).sorted { $0.role > $1.role }.map(\.account)
             case .platform: try page(Account.self, atMost: .max).filter(\.isPlatformAdmin).map(\.email)
             case .account(let email): [email]
+            case .followers(let key): try all(Follow.self, where: "key", is: key).map(\.account)
             case .topicUsers: []
             }
         return try candidates.filter { try mails(notice, to: $0) }

@@ -145,9 +145,8 @@ extension StoredRows {
             for request in try all(
                 ApprovalRequest.self, matching: ["tenant": tenant, "state": "approved"], atMost: .max)
             {
-                guard let id = request.access?.id, let grant = try find(TopicAccess.self, id), grant.state == .ready
-                else { continue }
-                granted.append(OwnedTopic.id(grant.environment, grant.topic))
+                granted += try grants(of: request).filter { $0.state == .ready }
+                    .map { OwnedTopic.id($0.environment, $0.topic) }
             }
         }
         let restricted = OwnedTopic.Classification.allCases.filter(\.isRestricted).map(\.rawValue)

@@ -37,10 +37,11 @@ document.addEventListener("submit", event => {
   if (form.method !== "post" || event.defaultPrevented) return
   if (form.ariaBusy) return event.preventDefault()
   const fields = typedFields(form)
-  if (new URLSearchParams(new FormData(form)).toString().length > formBytesMax) {
+  const bytesMax = Number(form.dataset.bytesMax ?? formBytesMax)
+  if (new URLSearchParams(new FormData(form)).toString().length > bytesMax) {
     const longest = fields.reduce((one, other) => other.value.length > one.value.length ? other : one)
     const problem = Object.assign(document.createElement("span"), { role: "alert" })
-    problem.textContent = `This is too long: it has ${longest.value.length.toLocaleString("en")} characters, and a form holds up to 64 kB.`
+    problem.textContent = `This is too long: it has ${longest.value.length.toLocaleString("en")} characters, and a form holds up to ${bytesMax / 1024} kB.`
     complain(form, longest, problem)
     return event.preventDefault()
   }

@@ -9,6 +9,7 @@ internal import Tenancy
 // The home page. It opens with what the account's role is there for: the clusters, the costs, or its teams' work.
 extension PortalPages {
     private static let noticeCountMax = 5
+    private static let postCountMax = 3
     private static let topicsLookedAtMax = 5
 
     @Sendable func showHome(_ visit: Visit) async throws -> PageAnswer {
@@ -19,6 +20,11 @@ extension PortalPages {
         let notices = try await service.notices(for: account).filter { $0.type != .clusterUnhealthy }
         let (urgent, news) = (notices.filter(\.wantsAttention), notices.filter { !$0.wantsAttention })
 
+        let lately = news.isEmpty ? nil : panel("New for you", news)
+        let community = try await communityPanel(beside: news.prefix(Self.noticeCountMax), for: account)
+        // Those who see all costs find the door to adoption at the top, and the others at the end.
+        let door = account.seesAllCosts ? nil : adoptionPanel
+
         var head = PageHead(heading: "Home")
         var parts: [(any PageContent)?] = []
         if account.isPlatformAdmin {
@@ -26,24 +32,24 @@ extension PortalPages {
         } else if account.seesAllCosts {
             parts.append(await platformCostsPanel(for: account))
         }
+        if account.seesAllCosts { parts.append(adoptionPanel) }
         if var steps = try await firstSteps(of: account, overview, figures) {
             if parts.isEmpty { (head.heading, steps.heading) = (steps.heading ?? head.heading, nil) }
             parts += [urgent.isEmpty ? nil : panel("Needs you", urgent), steps, askedPanel(overview.asked)]
-            parts += [news.isEmpty ? nil : panel("Lately", news), spendingPanel(overview.memberships, figures)]
+            parts += [lately, community, spendingPanel(overview.memberships, figures), door]
             return .page(PageView(head, at: .home, parts))
         }
         if overview.memberships.contains(where: { $0.role >= .developer }) {
             head.mainAction = PageLink("New topic", .newTopic)
         }
         guard overview.hasTenant else {
-            parts += [panel("Needs you", urgent), news.isEmpty ? nil : panel("Lately", news)]
+            parts += [panel("Needs you", urgent), lately, community, door]
             if account.isPlatformAdmin { parts.append(await platformCostsPanel(for: account)) }
             return .page(PageView(head, at: .home, parts))
         }
         let work = Stack([panel("Needs you", urgent), topicsPanel(figures), groupsPanel(figures)])
         let side = Stack([
-            askedPanel(overview.asked), news.isEmpty ? nil : panel("Lately", news),
-            spendingPanel(overview.memberships, figures),
+            askedPanel(overview.asked), lately, community, spendingPanel(overview.memberships, figures), door,
         ])
         return .page(PageView(head, at: .home, parts + [tiles(figures), Stack([work, side], as: .two)]))
     }
@@ -75,6 +81,22 @@ extension PortalPages {
             title, text: notices.isEmpty ? "Nothing waits for you." : nil,
             link: PageLink(more > 0 ? "\(more) more" : "All notices", .notices),
             [NoticeList(notices.prefix(Self.noticeCountMax))])
+    }
+
+    /// The latest posts that the notices do not tell of already; nil if there are none.
+    private func communityPanel(beside notices: ArraySlice<Notice>, for account: Account) async throws -> Panel? {
+        let told = notices.compactMap(\.source?.post)
+        let posts = try await service.posts(PostQuery(), atMost: Self.postCountMax + told.count, for: account).items
+        return PostList(posts.filter { !told.contains($0.post.id) }.prefix(Self.postCountMax)).map {
+            Panel("In the community", link: PageLink("All posts", .community), [$0])
+        }
+    }
+
+    private var adoptionPanel: Panel {
+        Panel(
+            title: "Is the platform paying off?",
+            text: "How far each team has come, who reuses whose data, and the value beside the cost.",
+            link: PageLink("Adoption and readiness", .adoption))
     }
 
     private func askedPanel(_ requests: [ApprovalRequest]) -> Panel? {

@@ -45,7 +45,7 @@ extension PortalPages {
         ])
         let parts: [(any PageContent)?] = [
             Tiles(signsOfLife(details, cost)), movePanel(details), factorRow(details, visit),
-            Stack([contents, side], as: .two),
+            Stack([contents, side], as: .two), try await discussion(about: .product, product.name, visit),
         ]
         return productPage(.overview, of: details, Stack(parts))
     }

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Primitives
+internal import Tables
+package import Tenancy
+
+/// A post in a list.
+package struct PostEntry: Sendable {
+    package var post: Post
+    /// Nil if the account was deleted.
+    package var author: Account?
+}
+
+/// A post with all that its page shows.
+package struct Conversation: Sendable {
+    package var entry: PostEntry
+    /// Nil also if the thing is gone.
+    package var about: Referent?
+    /// The oldest first.
+    package var replies: [(reply: PostReply, author: Account?)]
+    package var isFollowed: Bool
+}
+
+/// Which posts a caller wants.
+package struct PostQuery: Sendable {
+    package enum Selection: String, CaseIterable, Sendable {
+        /// All but the hidden ones.
+        case latest
+        /// Questions without an accepted answer.
+        case unanswered
+        /// Events that have yet to begin, the next one first.
+        case upcoming
+        case pinned
+        /// Empty for all but platform administrators.
+        case hidden
+    }
+
+    package var selection: Selection
+    package var kind: Post.Kind?
+    package var about: Reference?
+
+    package init(_ selection: Selection = .latest, kind: Post.Kind? = nil, about: Reference? = nil) {
+        (self.selection, self.kind, self.about) = (selection, kind, about)
+    }
+}
+
+// What people read.
+extension SelfService {
+    /// The posts with the latest activity come first.
+    package func posts(
+        _ query: PostQuery, from start: Int = 0, atMost count: Int, for account: Account
+    ) async throws -> Page<PostEntry> {
+        try await store.read { rows in
+            let ids = try rows.postIDs(query, from: start, atMost: count + 1, for: account)
+            let entries = try ids.prefix(count).compactMap { id -> PostEntry? in
+                guard let post = try rows.find(Post.self, id), try rows.sees(post, account) else { return nil }
+                return try rows.entry(post)
+            }
+            return Page(items: entries, next: ids.count > count ? start + count : nil)
+        }
+    }
+
+    package func conversation(_ id: String, for account: Account) async throws -> Conversation {
+        try await store.read { rows in
+            let post = try rows.post(id, for: account)
+            return Conversation(
+                entry: try rows.entry(post), about: try post.about.flatMap { try rows.referent(of: $0, for: account) },
+                replies: try rows.replies(to: post).map { ($0, try rows.author($0.author, at: $0.createdAt)) },
+                isFollowed: try rows.follows(account, rows.resolve(Reference(.post, id), for: account)))
+        }
+    }
+
+    /// The thing that a reference names, and whether the account follows it.
+    package func referent(_ reference: Reference, for account: Account) async throws -> (Referent, isFollowed: Bool) {
+        try await checkPattern(reference)
+        return try await store.read { rows in
+            let referent = try rows.resolve(reference, for: account)
+            return (referent, try rows.follows(account, referent))
+        }
+    }
+
+    package func followed(by account: Account) async throws -> [Referent] {
+        try await store.read { try $0.followed(by: account) }
+    }
+
+    /// A reference to a topic needs an environment; nil stands for the default one.
+    package func reference(_ kind: Reference.Kind, _ name: String, in environment: String?) throws -> Reference {
+        Reference(kind, name, in: try self.environment(environment).name)
+    }
+}
+
+extension StoredRows {
+    fileprivate func entry(_ post: Post) throws -> PostEntry {
+        PostEntry(post: post, author: try author(post.author, at: post.createdAt))
+    }
+
+    fileprivate func postIDs(_ query: PostQuery, from start: Int, atMost count: Int, for account: Account) throws
+        -> [String]
+    {
+        var conditions = [try listsPosts(for: account)]
+        switch query.selection {
+        case .latest: break
+        case .unanswered:
+            conditions.append(.member("type", is: Post.Kind.question.rawValue))
+            conditions.append(.not(.member("state", is: Post.State.answered.rawValue)))
+        case .upcoming: conditions.append(.number("startsAt", from: Timestamp.now.rawValue))
+        case .pinned: conditions.append(.number("pinnedAt", from: 0))
+        case .hidden: conditions = [account.isPlatformAdmin ? .member("state", is: Post.State.hidden.rawValue) : .never]
+        }
+        if let kind = query.kind { conditions.append(.member("type", is: kind.rawValue)) }
+        // The narrowest condition comes first, so that SQLite need not compute the others for a thing without posts.
+        if let about = query.about {
+            conditions.insert(.member("key", is: try resolve(about, for: account).reference.key), at: 0)
+        }
+        let wanted = RowCondition.all(conditions)
+        guard query.selection == .upcoming else {
+            return try rows.ids(Post.kind, where: wanted, in: .descending("activeAt"), from: start, atMost: count)
+        }
+        let ids = try rows.ids(Post.kind, where: wanted, in: .descending("startsAt"))
+        return Array(ids.reversed().dropFirst(start).prefix(count))
+    }
+
+    /// Leaves out the hidden posts and those about the drafts of others, however many there are. The caller still asks
+    /// `sees` of each post that it shows, which also knows of drafts that were deleted.
+    func listsPosts(for account: Account) throws -> RowCondition {
+        let aboutDraft = RowCondition.reference("draft", to: Product.kind, try hidesProducts(from: account))
+        return .not(.any([.member("state", is: Post.State.hidden.rawValue), aboutDraft]))
+    }
+
+    /// The drafts of other tenants.
+    func hidesProducts(from account: Account) throws -> RowCondition {
+        guard !account.isPlatformAdmin else { return .never }
+        return .all([.member("state", is: Product.State.draft.rawValue), .not(try belongs(toTenantOf: account))])
+    }
+}

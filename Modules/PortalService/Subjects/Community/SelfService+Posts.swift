@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Markdown
+internal import Primitives
+package import Tenancy
+
+// What people write. Each change is decided in `Tenancy`; this adds the limits that a pure decision cannot know.
+extension SelfService {
+    private static let idLength = 10
+
+    package func createPost(
+        _ kind: Post.Kind, _ edit: PostEdit, about reference: Reference?, by account: Account
+    ) async throws -> PostEntry {
+        if let reference { try await checkPattern(reference) }
+        try admit(edit.body, by: account)
+        let id = Secret.random(count: Self.idLength)
+        let post = try await store.change { try $0.createPost(id: id, kind, edit, about: reference, by: account) }
+        return PostEntry(post: post, author: account)
+    }
+
+    package func editPost(_ id: String, _ edit: PostEdit, by account: Account) async throws {
+        try admit(edit.body, by: account)
+        _ = try await store.change { try $0.editPost(id, edit, by: account) }
+    }
+
+    package func deletePost(_ id: String, by account: Account) async throws {
+        try await store.change { try $0.deletePost(id, by: account) }
+    }
+
+    package func moderatePost(_ id: String, isPinned: Bool?, isHidden: Bool?, by account: Account) async throws {
+        _ = try await store.change { try $0.moderatePost(id, isPinned: isPinned, isHidden: isHidden, by: account) }
+    }
+
+    package func reply(to post: String, body: String, by account: Account) async throws -> PostReply {
+        try admit(body, by: account)
+        let id = Secret.random(count: Self.idLength)
+        return try await store.change { try $0.reply(id: id, to: post, body: body, by: account) }
+    }
+
+    package func editReply(_ id: String, to post: String, body: String, by account: Account) async throws -> PostReply {
+        try admit(body, by: account)
+        return try await store.change { try $0.editReply(id, to: post, body: body, by: account) }
+    }
+
+    package func deleteReply(_ id: String, to post: String, by account: Account) async throws {
+        try await store.change { try $0.deleteReply(id, to: post, by: account) }
+    }
+
+    /// - Parameter reply: Nil leaves the question without an accepted answer.
+    package func accept(_ reply: String?, for post: String, by account: Account) async throws {
+        _ = try await store.change { try $0.accept(reply, for: post, by: account) }
+    }
+
+    package func setFollowing(_ isOn: Bool, _ reference: Reference, for account: Account) async throws {
+        if isOn { try await checkPattern(reference) }
+        try await store.change { try $0.setFollowing(isOn, reference, for: account) }
+    }
+
+    /// Refuses a body that the renderer would refuse.
+    package func check(body: String) throws(TenancyRefusal) {
+        do {
+            _ = try MarkdownDocument(body)
+        } catch {
+            throw .invalid(field: "body", error.description, validValue: "")
+        }
+    }
+
+    /// Administrators have no limit of rate, so that they can bring in the posts of an earlier forum.
+    private func admit(_ body: String?, by account: Account) throws {
+        if !account.isPlatformAdmin { try postings.use(account.email, at: .now) }
+        if let body { try check(body: body) }
+    }
+
+    func checkPattern(_ reference: Reference) async throws {
+        guard reference.kind == .pattern else { return }
+        throw TenancyRefusal.notFound("pattern", name: reference.name)
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Tables
+package import Tenancy
+
+extension SelfService {
+    /// Nobody reads further; a person adds a word instead.
+    private static let hitCountMax = 300
+    private static let searchLengthMax = 200
+
+    /// The one search: what the account may see of all that has each word of `text` at the beginning of a word.
+    package func search(
+        _ text: String, kind: SearchHit.Kind?, from start: Int, atMost count: Int, for account: Account
+    ) async throws -> Page<SearchHit> {
+        guard text.unicodeScalars.count <= Self.searchLengthMax else {
+            throw TenancyRefusal.invalid(field: "q", "has more than \(Self.searchLengthMax) characters", validValue: "")
+        }
+        let environments = environments.map(\.name)
+        return try await store.read { rows in
+            let sources = try rows.searchSources(text, in: environments, for: account)
+            let hits = try sources.filter { $0.kind == kind ?? $0.kind }
+                .hits(atMost: min(start + count + 1, Self.hitCountMax))
+            return Page(
+                items: Array(hits.dropFirst(start).prefix(count)),
+                next: hits.count > start + count ? start + count : nil)
+        }
+    }
+}
+
+extension StoredRows {
+    fileprivate func searchSources(_ text: String, in environments: [String], for account: Account) throws
+        -> [SearchSource]
+    {
+        let (name, words) = (text.filter { !$0.isWhitespace }, TopicSearch(text).words)
+        let names = [name, name.lowercased()]
+
+        let shown = RowCondition.not(try hidesProducts(from: account))
+        let products = source(.product, Product.self, containing: text, where: shown, namedIDs: names) {
+            guard try sees($0, account) else { return nil }
+            return SearchHit(
+                .product, $0.name, text: $0.description, label: $0.state == .published ? nil : $0.state.rawValue)
+        }
+
+        let topicIDs = environments.flatMap { environment in names.map { OwnedTopic.id(environment, $0) } }
+        let topics = source(.topic, OwnedTopic.self, containing: text, namedIDs: topicIDs) {
+            let label = $0.classification.isRestricted ? $0.classification.tag : nil
+            return SearchHit(.topic, $0.name, text: $0.description, label: label, in: $0.environment)
+        }
+
+        let readable = RowCondition.not(.namesake(OwnedTopic.kind, try hidesSchemas(from: account)))
+        let fields = source(.field, TopicFields.self, containing: text, where: readable) { fields in
+            // A subject of the registry need not have a topic.
+            guard let topic = try find(OwnedTopic.self, fields.id) else { return nil }
+            let matched = fields.names(matching: words).prefix(3).joined(separator: ", ")
+            let title = "\(matched.isEmpty ? "A field" : matched) in \(topic.name)"
+            return SearchHit(.field, topic.name, title: title, text: topic.description, in: topic.environment)
+        }
+
+        let useCases = source(.useCase, UseCase.self, containing: text, namedIDs: names) {
+            SearchHit(.useCase, $0.name, text: $0.description, label: $0.stage.rawValue)
+        }
+
+        let listed = try listsPosts(for: account)
+        let posts = source(.post, Post.self, containing: text, where: listed) {
+            try hit(of: $0, showing: $0.body, for: account)
+        }
+        let replies = source(.post, PostReply.self, containing: text) { reply in
+            try find(Post.self, reply.post).flatMap { try hit(of: $0, showing: reply.body, for: account) }
+        }
+        return [products, topics, fields, useCases, posts, replies]
+    }
+
+    private func hit(of post: Post, showing text: String, for account: Account) throws -> SearchHit? {
+        guard post.state != .hidden, try sees(post, account) else { return nil }
+        let label = post.state == .answered ? "answered question" : post.type.rawValue
+        return SearchHit(.post, post.id, title: post.title, text: text, label: label)
+    }
+}

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+// The lists of posts: the community's page, the section of a thing's page, and what a person follows.
+extension PortalPages {
+    private static let pageCount = 20
+    private static let panelCount = 4
+
+    var communityPages: [PageRoute] {
+        [.get(.community, showCommunity), .get(.following, showFollowing), .post(.following, setFollowing)] + postPages
+    }
+
+    /// The section of a thing's page with its latest posts, and the buttons to ask and to follow.
+    func discussion(about kind: Reference.Kind, _ name: String, _ visit: Visit) async throws -> Discussion {
+        let thing = try service.reference(kind, name, in: visit.environment)
+        let (referent, isFollowed) = try await service.referent(thing, for: visit.account)
+        let page = try await service.posts(PostQuery(about: thing), atMost: Self.panelCount, for: visit.account)
+        let reach = referent.tenant.map { " A question goes to the team \($0)." } ?? ""
+        return Discussion(
+            posts: PostList(page.items, namesThings: false),
+            invitation: "Nobody has written about this \(kind.noun) yet.\(reach)",
+            follow: followButton(thing, isFollowed: isFollowed, visit), askHref: PagePath.newPost.about(thing),
+            allHref: page.next == nil ? nil : PagePath.community.about(thing))
+    }
+
+    func followButton(_ thing: Reference, isFollowed: Bool, _ visit: Visit) -> PostButton {
+        PostButton(
+            csrf: visit.session.csrfToken, label: isFollowed ? "Unfollow" : "Follow",
+            href: PagePath.following.about(thing),
+            subject: "this \(thing.kind.noun)", step: isFollowed ? "off" : "on")
+    }
+
+    func href(_ thing: Reference) -> PagePath { PagePath(of: thing, defaultEnvironment: service.environments[0].name) }
+
+    /// The thing that the form or its address names; nil if it names none.
+    func reference(_ visit: Visit) throws -> Reference? {
+        guard let kind = Reference.Kind(rawValue: visit.values["about"]) else { return nil }
+        guard let name = visit.values.filled("name") else {
+            throw TenancyRefusal.invalid(field: "name", "is missing", validValue: "")
+        }
+        return try service.reference(kind, name, in: visit.environment)
+    }
+
+    @Sendable private func showCommunity(_ visit: Visit) async throws -> PageAnswer {
+        let (account, start) = (visit.account, ListQuery(visit).start)
+        let selection = PostQuery.Selection(rawValue: visit.values["show"]) ?? .latest
+        let query = PostQuery(selection, kind: Post.Kind(rawValue: visit.values["kind"]), about: try reference(visit))
+        let page = try await service.posts(query, from: start, atMost: Self.pageCount, for: account)
+        var entries = page.items
+        if selection == .latest {
+            let pinned = PostQuery(.pinned, kind: query.kind, about: query.about)
+            let first = try await service.posts(pinned, atMost: Self.panelCount, for: account).items
+            entries =
+                (start == 0 ? first : []) + entries.filter { entry in !first.contains { $0.post.id == entry.post.id } }
+        }
+
+        let here = PagePath.community.about(query.about)
+        var head = PageHead(
+            heading: query.about.map { "Posts about \($0.name)" } ?? "Community",
+            buttons: [
+                query.about.map { PageLink("Open the \($0.kind.noun)", href($0)) }
+                    ?? PageLink("What you follow", .following)
+            ],
+            mainAction: PageLink("New post", PagePath.newPost.about(query.about).with("kind", query.kind?.rawValue)),
+            intro: query.about == nil ? "Ask the teams behind the data, and read how others have solved it." : "")
+        head.tabs = [PageLink("Latest", here, isCurrent: query.kind == nil && selection == .latest)]
+        head.tabs += Post.Kind.allCases.map {
+            PageLink($0.plural, here.with("kind", $0.rawValue), isCurrent: $0 == query.kind)
+        }
+        if selection != .latest {
+            head.tabs.append(
+                PageLink(Words.capitalized(selection.rawValue), here.with("show", selection.rawValue), isCurrent: true))
+        }
+
+        let pager = Pager(
+            here.with("kind", query.kind?.rawValue).with("show", selection == .latest ? nil : selection.rawValue),
+            start: start, count: Self.pageCount, hasMore: page.next != nil)
+        let list: any PageContent =
+            PostList(entries, isFull: true, namesThings: query.about == nil) ?? invitation(query)
+        let side = Stack([
+            try await panel("Waiting for an answer", PostQuery(.unanswered, about: query.about), for: account),
+            try await panel("Coming up", PostQuery(.upcoming, about: query.about), for: account),
+            try await panel("Hidden by administrators", PostQuery(.hidden, about: query.about), for: account),
+            Panel(
+                title: "How a post finds its readers",
+                text: "A question about a product goes to its owners, and an announcement to the teams that read it. "
+                    + "Follow a product, topic, pattern or use case to hear of every post about it."),
+        ])
+        return .page(PageView(head, at: .community, [Stack([Stack([list, pager]), side], as: .two)]))
+    }
+
+    private func invitation(_ query: PostQuery) -> Panel {
+        let kinds = query.kind.map { [$0] } ?? Post.Kind.allCases
+        let offers = kinds.map { kind -> (String, TableView.Cell) in
+            let href = PagePath.newPost.about(query.about).with("kind", kind.rawValue)
+            return (Words.capitalized(kind.rawValue), .init(Words.capitalized(kind.purpose), href: href))
+        }
+        return Panel("No posts here yet", text: "Write the first one:", [Properties(offers)])
+    }
+
+    /// Nil if the query finds no post.
+    private func panel(_ title: String, _ query: PostQuery, for account: Account) async throws -> Panel? {
+        let page = try await service.posts(query, atMost: Self.panelCount, for: account)
+        let all = PagePath.community.about(query.about).with("show", query.selection.rawValue)
+        return PostList(page.items).map {
+            Panel(title, link: page.next == nil ? nil : PageLink("All of them", all), [$0])
+        }
+    }
+
+    @Sendable private func showFollowing(_ visit: Visit) async throws -> PageAnswer {
+        let rows = try await service.followed(by: visit.account).map { referent -> [TableView.Cell] in
+            let thing = referent.reference
+            let button = PostButton(
+                csrf: visit.session.csrfToken, label: "Unfollow",
+                href: PagePath.following.about(thing).with("stay", "yes"),
+                subject: referent.title, style: "link", step: "off")
+            return [.init(referent.title, href: href(thing), tags: [Tag(thing.kind.noun)]), .init("", button: button)]
+        }
+        let head = PageHead(
+            heading: "What you follow",
+            intro: "You get a notice of each post about a thing, and of each reply to a post.")
+        let list = ListView(
+            ListQuery(visit), columns: [.text("Name"), .figure("Notices")], rows: rows,
+            empty:
+                "You follow nothing yet. The page of each product, topic, pattern, use case and post has a button for it."
+        )
+        return .page(PageView(head, at: .community, [list]))
+    }
+
+    @Sendable private func setFollowing(_ visit: Visit) async throws -> PageAnswer {
+        guard let thing = try reference(visit) else { return .seeOther(.following) }
+        let isOn = visit.values["step"] == "on"
+        try await service.setFollowing(isOn, thing, for: visit.account)
+        return .seeOther(visit.values["stay"].isEmpty ? href(thing) : .following, isOn ? .followed : .unfollowed)
+    }
+}

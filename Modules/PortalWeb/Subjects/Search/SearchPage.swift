@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalService
+internal import Tenancy
+
+extension PortalPages {
+    private static let hitCount = 20
+
+    var searchPages: [PageRoute] { [.get(.search, showSearch)] }
+
+    @Sendable private func showSearch(_ visit: Visit) async throws -> PageAnswer {
+        let (text, start) = (visit.values["q"], ListQuery(visit).start)
+        let kind = SearchHit.Kind(rawValue: visit.values["kind"])
+        let found = try await service.search(text, kind: kind, from: start, atMost: Self.hitCount, for: visit.account)
+
+        let here = PagePath.search.with("q", text)
+        var head = PageHead(heading: text.isEmpty ? "Search" : "Search for “\(text)”")
+        head.tabs = [PageLink("Everything", here, isCurrent: kind == nil)]
+        head.tabs += SearchHit.Kind.allCases.map {
+            PageLink(Words.capitalized($0.noun) + "s", here.with("kind", $0.rawValue), isCurrent: $0 == kind)
+        }
+        let list: any PageContent =
+            found.items.isEmpty ? advice(after: text) : PostList(items: found.items.map(item), isBoxed: true)
+        let pager = Pager(
+            here.with("kind", kind?.rawValue), start: start, count: Self.hitCount, hasMore: found.next != nil)
+        var page = PageView(head, at: .none, [list, pager])
+        page.search = text
+        return .page(page)
+    }
+
+    private func item(_ hit: SearchHit) -> PostList.Item {
+        let details = [Words.capitalized(hit.kind.noun), hit.label].compactMap(\.self)
+        return PostList.Item(
+            title: hit.title, href: PagePath(of: hit, defaultEnvironment: service.environments[0].name), tags: [],
+            excerpt: hit.text.isEmpty ? nil : hit.excerpt, details: details + (hit.environment.map(tags(in:)) ?? []),
+            at: nil)
+    }
+
+    private func advice(after text: String) -> Panel {
+        let scope = "The search finds products, topics, the fields of their schemas, use cases, patterns and posts."
+        guard !text.isEmpty else { return Panel(title: "Type a few words into the field above", text: scope) }
+        return Panel(
+            title: "Nothing was found",
+            text: "\(scope) A hit has to have every word, so try fewer, or only their beginnings.",
+            link: PageLink("Ask the community", PagePath.newPost.with("title", text)))
+    }
+}
+
+extension SearchHit.Kind {
+    fileprivate var noun: String { self == .useCase ? "use case" : rawValue }
+}
