@@ -123,6 +123,7 @@ let modules: [Target] = [
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "HashTreeCollections"]),
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),
+    module("ShareGroups", .on, ["Primitives"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),
@@ -173,23 +174,24 @@ let modules: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
-            "DequeModule", "HeapModule",
+            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime",
+            "ControllerNode", "DequeModule", "HeapModule",
         ]),
     module(
         "KafkaFrontEnd", .unchecked,
         [
             "Primitives", "Text", "RecordBatch", "KafkaProtocol", "WireProtocol", "StorageEngine", "ClusterSecurity",
-            "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "Transactions", "Transport", "HTTPCalls",
-            "TokenCheck", "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "DequeModule", "OrderedCollections",
+            "Governance", "Settings", "Metadata", "ClusterControl", "Groups", "ShareGroups", "Transactions",
+            "Transport", "HTTPCalls", "TokenCheck", "Telemetry", "NodeRuntime", "ControllerNode", "Shard",
+            "DequeModule", "OrderedCollections",
         ]),
     module(
         "AdminFrontEnd", .off,
         [
             "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
-            "Shard", "KafkaFrontEnd", "OrderedCollections",
+            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime",
+            "ControllerNode", "Shard", "KafkaFrontEnd", "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,
@@ -355,6 +357,7 @@ let unitTests: [Target] = [
         ["Primitives", "ClusterSecurity", "Governance", "Consensus", "Settings", "Metadata", "ClusterControl"]),
     tests("Replication", ["Primitives", "Replication"]),
     tests("Groups", ["Primitives", "Groups"], exclude: ["Scenarios", "Vectors"]),
+    tests("ShareGroups", ["Primitives", "ShareGroups"], exclude: ["Scenarios"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
     tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordSearch"]),

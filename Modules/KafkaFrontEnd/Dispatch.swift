@@ -68,9 +68,11 @@ extension BrokerShard {
 
     private func dispatch(_ context: RequestContext, _ reader: inout ByteReader) throws(DecodeError) {
         switch context.api {
-        // Produce, Fetch and Metadata check access themselves, each time they look at a topic.
+        // Those without `pass` check access themselves, each time they look at a topic.
         case .produce: produce(try decode(&reader, context), context)
         case .fetch: fetch(try decode(&reader, context), context)
+        case .shareFetch: shareFetch(try decode(&reader, context), context)
+        case .shareAcknowledge: shareAcknowledge(try decode(&reader, context), context)
         case .listOffsets: try pass(&reader, context, to: listOffsets)
         case .metadata: metadata(try decode(&reader, context), context)
         case .offsetCommit: try pass(&reader, context, to: offsetCommit)

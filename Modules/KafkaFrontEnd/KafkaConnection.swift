@@ -6,6 +6,7 @@ package import KafkaProtocol
 package import Primitives
 internal import Settings
 package import Shard
+internal import ShareGroups
 package import Transport
 
 /// One client's connection. Requests are processed as they arrive, and responses are sent in request order.
@@ -68,6 +69,7 @@ package final class KafkaConnection: FrameHandler {
     /// The listener that accepted the connection, or nil if it came over the framed RPC.
     let listener: KafkaListener?
     var decisions = AccessDecisions()
+    var shareSessions: [OpenShareSession.Name: OpenShareSession] = [:]
     /// Valid while `routeGeneration` is that of the `KafkaService`.
     var routes: [ProduceRoute] = []
     var routeGeneration: UInt64 = 0
@@ -149,6 +151,7 @@ package final class KafkaConnection: FrameHandler {
         slots = []
         unansweredByteCount = 0
         inTurn = [:]
+        for session in shareSessions.values.sorted(by: { $0.state.id < $1.state.id }) { shard.close(session, on: self) }
         shard.kafka.loggedInConnections[ObjectIdentifier(self)] = nil
         if let loginTimer { shard.cancel(loginTimer) }
         unmute()

@@ -17,6 +17,7 @@ package final class KafkaService: ShardFrontEnd {
     /// What the services of all shards of a broker have in common.
     package struct Shared: Sendable {
         let rates = RateTable()
+        let shareSessions = ShareSessionCount()
         package let clientMetrics = ClientMetricsBoard()
         /// Verifies passwords and tokens. Nil in a node without threads.
         package let logins: LoginWorker?
@@ -33,6 +34,9 @@ package final class KafkaService: ShardFrontEnd {
     /// Incremented whenever anything changes that a `ProduceRoute` remembers.
     var routeGeneration: UInt64 = 0
     var sessions: FetchSessions
+    package internal(set) var shareSessionCount = 0
+    /// Grows by the number of shards, so that each shard has ids of its own.
+    var lastShareSession: Int64 = 0
     /// Whether any user, client id or tenant has a quota. While none has, this check is all that quotas cost.
     var hasQuotas = false
     /// Incremented whenever quotas change.

@@ -32,6 +32,15 @@ final class RefusedEntries {
     init(_ answer: some ProtocolResponse) { self.answer = answer }
 }
 
+/// A response whose records stay outside its encoding, and count against the client's quota for fetches.
+protocol RecordsResponse: ProtocolResponse {
+    var throttleTimeMs: Int32 { get set }
+    func encodeLayout(into writer: inout ByteWriter, version: Int16, cuts: inout [RecordsCut])
+}
+
+extension FetchResponse: RecordsResponse {}
+extension ShareFetchResponse: RecordsResponse {}
+
 extension BrokerShard {
     /// The largest size that a frame's size prefix can express.
     private static let responseByteCountMax = Int(Int32.max)
@@ -85,8 +94,15 @@ extension BrokerShard {
         audit(act, of: request) { [self] in finish(request, waiting, errorCode: code) }
     }
 
+    /// The most record bytes of a response. It never exceeds the burst of the client's quota, but for its first batch.
+    func fetchByteCountMax(asked: Int32, _ request: RequestContext) -> Int {
+        let asked = min(max(0, Int(asked)), limits.fetchByteCountMax)
+        guard let fetch = request.rates?.fetch else { return asked }
+        return Int(min(Double(asked), fetch.burst))
+    }
+
     /// Sends a fetch response without copying its records into the encoding buffer.
-    func respond(_ response: FetchResponse, records: [FetchedRecords], to request: RequestContext) {
+    func respond(_ response: some RecordsResponse, records: [FetchedRecords], to request: RequestContext) {
         guard let rates = request.rates else {
             return finish(request, layOut(response, records, request), errorCode: response.firstErrorCode)
         }
@@ -103,7 +119,7 @@ extension BrokerShard {
     }
 
     private func layOut(
-        _ response: FetchResponse, _ records: [FetchedRecords], _ request: RequestContext
+        _ response: some RecordsResponse, _ records: [FetchedRecords], _ request: RequestContext
     ) -> KafkaConnection.Answer {
         beginFrame(request)
         var cuts: [RecordsCut] = []

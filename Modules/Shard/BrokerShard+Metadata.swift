@@ -69,6 +69,7 @@ extension BrokerShard {
         maintainSoon(reconfigured.map(\.id))
         tellGroups(of: publication.delta)
         for topic in publication.delta.removedTopics { remove(topic) }
+        if !publication.delta.removedTopics.isEmpty { queues.forgetDeletedTopics() }
         if !publication.delta.brokers.isEmpty {
             reassignLed(with: Set(publication.delta.brokers))
             replicator.changed(publication.delta.brokers)

@@ -65,6 +65,7 @@ package final class BrokerShard {
     private(set) lazy var lossReports = LossReports(shard: self)
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
+    package private(set) lazy var queues = Queues(shard: self)
 
     private let secrets: Entropy
     private var timers = Timers()
@@ -275,6 +276,7 @@ extension BrokerShard {
         (partitions, groups, transactions, lossLedgers) = ([:], [:], [:], [:])
         (dirty, wokenWatches, awaited) = ([], [], [])
         synchronizer.abandon()
+        queues.abandon()
         discards = []
         frontEnd?.abandon()
         (auditing, usage) = (nil, nil)

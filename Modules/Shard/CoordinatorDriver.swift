@@ -3,6 +3,7 @@
 internal import DequeModule
 package import Primitives
 package import RecordBatch
+internal import ShareGroups
 
 /// The events that a driver gives to every kind of coordinator.
 package protocol CoordinatorEvent {
@@ -52,15 +53,22 @@ package final class CoordinatorDriver<Coordinator: DrivenCoordinator> {
 
     /// Replays the partition, and starts serving once all of it is committed. An uncommitted offset or decision could
     /// be lost with this leader.
-    func load() {
-        shard.replay(
-            partition, while: { [weak self] in self?.isStopped == false },
-            { [weak self, unowned shard] batch in try self?.coordinator.replay(batch, on: shard) }
-        ) { [weak self] in
-            guard let self else { return }
-            isLoaded = true
-            Coordinator.beginServing(self)
+    ///
+    /// - Parameter store: Keeps its records in the same partition, and is loaded in the same pass.
+    func load(with store: ShareStoreDriver? = nil) {
+        shard.replay(partition, while: { [weak self] in self?.isStopped == false }) {
+            [weak self, unowned shard] batch in
+            try self?.coordinator.replay(batch, on: shard)
+            try store?.coordinator.replay(batch, on: shard)
+        } then: { [weak self] in
+            store?.beginServing()
+            self?.beginServing()
         }
+    }
+
+    private func beginServing() {
+        isLoaded = true
+        Coordinator.beginServing(self)
     }
 
     /// Stops coordinating. Pending requests are told that this broker is not the coordinator.

@@ -11,6 +11,7 @@ extension BrokerShard {
     package func checkInvariants(thoroughly: Bool) {
         for partition in partitions.values { partition.checkInvariants(thoroughly: thoroughly) }
         synchronizer.checkInvariants()
+        queues.checkInvariants()
     }
 }
 

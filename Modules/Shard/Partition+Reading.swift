@@ -57,6 +57,8 @@ package struct RecordReader: Sendable {
     let rack: String?
     /// How long the reader waits for a busy disk. After that it gets an empty result.
     let deadline: Instant
+    /// Whether the reader looks into the batches, so that a range of a file will not do.
+    var needsBytes = false
 
     package init(mayReadFollower: Bool, readsCommitted: Bool = false, rack: String?, deadline: Instant = .distantFuture)
     {
@@ -191,7 +193,7 @@ extension BrokerShard {
     private func located(_ request: LocatedRead) throws(ReadRefusal) -> Located {
         guard let slice = try slice(for: request, byteCountMax: request.byteCountMax) else { return .nothing }
         // Bytes that this process has neither written nor verified are read into memory and verified there.
-        if request.partition.log.isVerified(slice), let records = try cachedRecords(slice) {
+        if request.partition.log.isVerified(slice), let records = try cachedRecords(slice, for: request.reader) {
             return .here(records, nextOffset: slice.nextOffset, try aborted(in: slice, for: request))
         }
         let byteCountMax = min(request.byteCountMax, Self.coldByteCountMax)
@@ -273,8 +275,9 @@ extension BrokerShard {
     }
 
     /// The slice's records if they are in the page cache, otherwise nil.
-    private func cachedRecords(_ slice: LogSlice) throws(ReadRefusal) -> FetchedRecords? {
-        if slice.byteCount > Self.copiedByteCountMax, let descriptor = disk.descriptor(of: slice.file),
+    private func cachedRecords(_ slice: LogSlice, for reader: RecordReader) throws(ReadRefusal) -> FetchedRecords? {
+        if slice.byteCount > Self.copiedByteCountMax, !reader.needsBytes,
+            let descriptor = disk.descriptor(of: slice.file),
             disk.isCached(slice.file, at: slice.position, count: slice.byteCount)
         {
             if let lease = try? DescriptorLease(duplicating: descriptor) {

@@ -9,8 +9,22 @@ extension ShardSet {
         service.raw(Replicas.push) { [self] call in PushCall.begin(call, shards: self) }
         service.raw(Replicas.fetchLog) { [self] call in FetchLogCall.begin(call, shards: self) }
         service.raw(Replicas.keepAudit) { [self] call in KeepAuditCall.begin(call, shards: self) }
-        service.raw(Replicas.appendDeadLetters) { [self] call in self[call.loop.index].appendDeadLetters(call) }
+        service.raw(Replicas.appendDeadLetters) { [self] call in
+            Self.serve(call) { (request: Replicas.AppendDeadLettersRequest) in
+                self[call.loop.index].serve(request) { call.respond(Payload($0)) }
+            }
+        }
         service.raw(Replicas.appendUsage) { [self] call in self[call.loop.index].appendUsage(call) }
+        service.raw(Replicas.keepShareState) { [self] call in
+            Self.serve(call) { (request: Replicas.KeepShareStateRequest) in
+                self[call.loop.index].serve(request) { call.respond(Payload($0)) }
+            }
+        }
+        service.raw(Replicas.highWatermarks) { [self] call in
+            Self.serve(call) { (request: Replicas.HighWatermarksRequest) in
+                self[call.loop.index].serve(request) { call.respond(Payload($0)) }
+            }
+        }
         registerTransactions(in: &service)
     }
 }

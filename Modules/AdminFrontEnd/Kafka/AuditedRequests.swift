@@ -222,6 +222,18 @@ extension OffsetDeleteRequest: AuditedRequest {
     }
 }
 
+extension AlterShareGroupOffsetsRequest: AuditedRequest {
+    package func auditedParts(in image: MetadataImage) -> [AuditedPart] {
+        [AuditedPart("group:\(groupID)", "offsets of " + topics.map(\.topicName).joined(separator: ", "))]
+    }
+}
+
+extension DeleteShareGroupOffsetsRequest: AuditedRequest {
+    package func auditedParts(in image: MetadataImage) -> [AuditedPart] {
+        [AuditedPart("group:\(groupID)", "offsets of " + topics.map(\.topicName).joined(separator: ", "))]
+    }
+}
+
 extension WriteTxnMarkersRequest: AuditedRequest {
     package func auditedParts(in image: MetadataImage) -> [AuditedPart] {
         markers.flatMap { marker in

@@ -54,13 +54,14 @@ extension BrokerShard {
         case .unregisterBroker: try pass(&reader, context, to: unregisterBroker)
         case .addRaftVoter: try pass(&reader, context, to: addRaftVoter)
         case .removeRaftVoter: try pass(&reader, context, to: removeRaftVoter)
-        case .describeShareGroupOffsets, .alterShareGroupOffsets, .deleteShareGroupOffsets, .shareFetch,
-            .shareAcknowledge:
-            throw DecodeError(.invalidValue(Int64(context.api.rawValue)), at: 0)
+        case .describeShareGroupOffsets: try pass(&reader, context, to: describeShareGroupOffsets)
+        case .alterShareGroupOffsets: try pass(&reader, context, to: alterShareGroupOffsets)
+        case .deleteShareGroupOffsets: try pass(&reader, context, to: deleteShareGroupOffsets)
         case .produce, .fetch, .listOffsets, .metadata, .offsetCommit, .offsetFetch, .findCoordinator, .joinGroup,
             .heartbeat, .leaveGroup, .syncGroup, .saslHandshake, .saslAuthenticate, .apiVersions, .initProducerId,
             .addPartitionsToTxn, .addOffsetsToTxn, .endTxn, .offsetForLeaderEpoch, .txnOffsetCommit,
-            .consumerGroupHeartbeat, .shareGroupHeartbeat, .getTelemetrySubscriptions, .pushTelemetry:
+            .consumerGroupHeartbeat, .shareGroupHeartbeat, .getTelemetrySubscriptions, .pushTelemetry, .shareFetch,
+            .shareAcknowledge:
             preconditionFailure("\(context.api) is not an administrative API")
         }
     }

@@ -55,6 +55,8 @@ extension ShardNumbers {
         set.add(Int64(metrics.validatingByteCount), to: MetricCatalogue.validatingBytes)
         set.add(Int64(fetchSessionCount), to: MetricCatalogue.fetchSessions)
         set.add(Int64(requests.waitingFetchCount), to: MetricCatalogue.waitingFetches)
+        set.add(Int64(shareSessionCount), to: MetricCatalogue.shareSessions)
+        queues.add(to: &set)
     }
 
     private func addThrottles(to set: inout MetricSet) {

@@ -20,6 +20,8 @@ struct ShardNumbers: Sendable {
     let backlog: Int
     let fetchSessionCount: Int
     let mutedConnectionCount: Int
+    let shareSessionCount: Int
+    let queues: QueueNumbers
     let topicCount: Int
     let imageOffset: Offset
     let directory: DirectoryHealth
@@ -89,6 +91,7 @@ extension BrokerShard {
             transport: loop.counters,
             backlog: loop.mailboxBacklog.count,
             fetchSessionCount: kafka.fetchSessionCount, mutedConnectionCount: kafka.mutedConnectionCount,
+            shareSessionCount: kafka.shareSessionCount, queues: queues.numbers,
             topicCount: image.topicCount, imageOffset: imageOffset,
             directory: directory, freeByteCount: try? disk.freeByteCount(),
             strayByteCount: strays.values.reduce(0, +),

@@ -121,12 +121,7 @@ final class LongPoll {
 
     private var readsCommitted: Bool { request.isolationLevel == 1 }
 
-    private var byteCountMax: Int {
-        let asked = min(max(0, Int(request.maxBytes)), shard.limits.fetchByteCountMax)
-        // A response never exceeds the burst size of the client's quota, except for its first batch.
-        guard let fetch = context.rates?.fetch else { return asked }
-        return Int(min(Double(asked), fetch.burst))
-    }
+    private var byteCountMax: Int { shard.fetchByteCountMax(asked: request.maxBytes, context) }
     private var byteCountMin: Int { min(Int(request.minBytes), byteCountMax) }
 
     /// Has each shard read its partitions. The fetch is answered when all have reported and there is enough.

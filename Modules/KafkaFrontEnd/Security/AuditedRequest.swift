@@ -45,7 +45,8 @@ extension APIKey {
             .alterConfigs,
             .alterReplicaLogDirs, .createPartitions, .deleteGroups, .electLeaders, .incrementalAlterConfigs,
             .alterPartitionReassignments, .offsetDelete, .alterClientQuotas, .alterUserScramCredentials,
-            .updateFeatures, .unregisterBroker, .addRaftVoter, .removeRaftVoter:
+            .updateFeatures, .unregisterBroker, .addRaftVoter, .removeRaftVoter, .alterShareGroupOffsets,
+            .deleteShareGroupOffsets:
             true
         default: false
         }

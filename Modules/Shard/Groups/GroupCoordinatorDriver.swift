@@ -4,6 +4,7 @@ package import Groups
 internal import Metadata
 internal import Primitives
 package import RecordBatch
+internal import ShareGroups
 
 /// Drives the coordinator of one partition of `__consumer_offsets`.
 package typealias GroupCoordinatorDriver = CoordinatorDriver<GroupCoordinator>
@@ -62,6 +63,7 @@ extension GroupCoordinatorDriver {
 
     /// - Parameter producer: The producer whose transaction the records belong to, if any.
     fileprivate func append(_ records: [GroupRecord], of producer: BatchProducer, _ ticket: AppendTicket) {
+        for case .groupRemoved(let group) in records { shard.queues.remove(ShareGroupID(group.rawValue)) }
         shard.appendInternal(records.map { $0.encoded() }, of: producer, in: partition) { [weak self] failure in
             self?.step(failure.map { .appendFailed(ticket, $0) } ?? .appended(ticket))
         }

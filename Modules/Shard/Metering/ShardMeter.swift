@@ -83,6 +83,12 @@ package final class ShardMeter {
         }
     }
 
+    /// Ties a member's user to its share group, as a commit does for a consumer group.
+    package func acknowledged(in topic: TopicID, as group: String, by member: ClientIdentity) {
+        guard let name = shard.image.catalog.topic(topic)?.name, MeteredTopic.isMetered(name) else { return }
+        reads.committed(to: MeteredTopic(name, topic), group: group, by: member.principal.name)
+    }
+
     // MARK: Reports
 
     /// Asks for a report before the interval is over, because something happened that a crash should not take along.

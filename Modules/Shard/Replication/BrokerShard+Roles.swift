@@ -101,6 +101,7 @@ extension BrokerShard {
         replicator.forget(partition.id)
         usage?.endCounting(partition)
         if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.stop() }
+        queues.stopLeading(partition)
         lossLedgers.removeValue(forKey: partition.id)?.stop()
         if partition.topic == TransactionStateTopic.name {
             transactions.removeValue(forKey: partition.id.index)?.stop()
@@ -116,7 +117,7 @@ extension BrokerShard {
             let coordinator = GroupCoordinator(limits: limits.groups, entropy: entropy.split())
             let coordinatorDriver = CoordinatorDriver(coordinator, of: partition, on: self)
             groups[partition.id.index] = coordinatorDriver
-            coordinatorDriver.load()
+            coordinatorDriver.load(with: queues.makeStore(in: partition))
         case .transactionState:
             let coordinator = TransactionCoordinator(limits: limits.transactions)
             let coordinatorDriver = CoordinatorDriver(coordinator, of: partition, on: self)

@@ -5,8 +5,7 @@ internal import KafkaProtocol
 internal import Metadata
 internal import Primitives
 internal import StorageEngine
-internal import Transport
-internal import WireProtocol
+package import WireProtocol
 
 /// Why a dead-letter topic did not acknowledge records.
 struct DeadLetterFailure: Error, Sendable {
@@ -28,7 +27,7 @@ extension BrokerShard {
     /// How long one batch of dead letters may wait for the replicas of its partition.
     private static let deadLetterMilliseconds: Int64 = 5_000
     /// A batch has to fit into one message between brokers, which has at most 4 MiB.
-    private static let deadLetterByteCountMax = 4_000_000
+    static let deadLetterByteCountMax = 4_000_000
 
     /// Writes batches to a dead-letter topic, one after the other, on whichever broker leads their partition.
     ///
@@ -126,17 +125,13 @@ extension BrokerShard {
     }
 
     /// The leader's end of `Replicas.appendDeadLetters`.
-    func appendDeadLetters(_ call: RPCCall) {
-        let request: Replicas.AppendDeadLettersRequest
-        do throws(DecodeError) {
-            request = try call.request.decoded()
-        } catch {
-            return call.fail(RPCError(.invalidRequest, "the AppendDeadLettersRequest does not decode: \(error)"))
-        }
+    package func serve(
+        _ request: Replicas.AppendDeadLettersRequest, reply: @escaping (Replicas.AppendDeadLettersResponse) -> Void
+    ) {
         appendDeadLetters(request.batch, to: PartitionID(topic: request.topicID, index: request.partitionIndex)) {
             var response = Replicas.AppendDeadLettersResponse()
             (response.failure, response.isRetriable) = ($0?.reason ?? "", $0?.isRetriable ?? false)
-            call.respond(Payload(response))
+            reply(response)
         }
     }
 }

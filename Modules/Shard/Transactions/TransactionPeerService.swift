@@ -22,7 +22,7 @@ extension ShardSet {
         }
     }
 
-    private static func serve<Request: Message>(_ call: RPCCall, _ work: (Request) -> Void) {
+    static func serve<Request: Message>(_ call: RPCCall, _ work: (Request) -> Void) {
         let request: Request
         do throws(DecodeError) {
             request = try call.request.decoded()

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Groups
+internal import KafkaAdminProtocol
+internal import KafkaFrontEnd
+internal import KafkaProtocol
+internal import Metadata
+internal import Primitives
+internal import Shard
+internal import ShareGroups
+
+extension BrokerShard {
+    private typealias Answer = DescribeShareGroupOffsetsResponse
+    private typealias States = [PartitionID: ShareState]
+
+    func describeShareGroupOffsets(_ request: DescribeShareGroupOffsetsRequest, _ context: RequestContext) {
+        let groups = request.groups.uniqued { GroupID($0.groupID) }
+        guard !groups.isEmpty else { return respond(Answer(), to: context) }
+        let gathering = Gathering<Result<States, ErrorCode>>(count: groups.count) { [self] found in
+            let partitions = Set(found.flatMap { ((try? $0.get()) ?? [:]).keys })
+            highWatermarks(of: partitions.sorted()) { [self] ends in
+                var response = Answer()
+                response.groups = zip(groups, found).map { answer($0, $1, ends, for: context.connection.client) }
+                respond(response, to: context)
+            }
+        }
+        for (place, group) in groups.enumerated() {
+            shareStates(of: GroupID(group.groupID)) { gathering.set($0, at: place) }
+        }
+    }
+
+    private func answer(
+        _ group: DescribeShareGroupOffsetsRequest.RequestGroup, _ found: Result<States, ErrorCode>,
+        _ ends: [PartitionID: Offset], for client: ClientIdentity
+    ) -> Answer.GroupData {
+        var answer = Answer.GroupData()
+        answer.groupID = group.groupID
+        switch found {
+        case .failure(let code): answer.errorCode = code.rawValue
+        case .success(let states):
+            let asked = group.topics?.map { ($0.topicName, $0.partitions) } ?? topics(in: states, seenBy: client)
+            answer.topics = asked.map { name, indexes in
+                var topic = Answer.TopicData()
+                let isAllowed = allows(client, .describe, .topic, name)
+                (topic.topicName, topic.topicID) = (name, isAllowed ? image.topic(named: name)?.id ?? .zero : .zero)
+                topic.partitions = indexes.map { index in
+                    var partition = Answer.PartitionData()
+                    partition.partitionIndex = index
+                    if !isAllowed { partition.errorCode = ErrorCode.topicAuthorizationFailed.rawValue }
+                    let id = PartitionID(topic: topic.topicID, index: PartitionIndex(index))
+                    guard let state = states[id] else { return partition }
+                    (partition.startOffset, partition.leaderEpoch) = (
+                        state.startOffset.rawValue, state.logEpoch.rawValue
+                    )
+                    partition.lag = ends[id].map(state.lag) ?? -1
+                    return partition
+                }
+                return topic
+            }
+        }
+        return answer
+    }
+
+    private func topics(in states: States, seenBy client: ClientIdentity) -> [(String, [Int32])] {
+        Dictionary(grouping: states.keys, by: \.topic).compactMap { id, partitions -> (String, [Int32])? in
+            guard let name = image.topic(id)?.name, allows(client, .describe, .topic, name) else { return nil }
+            return (name, partitions.map(\.index.rawValue).sorted())
+        }.sorted { $0.0 < $1.0 }
+    }
+}

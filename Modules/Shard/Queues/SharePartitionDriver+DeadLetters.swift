@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import RecordBatch
+internal import Settings
+internal import ShareGroups
+internal import StorageEngine
+
+extension SharePartitionDriver {
+    /// The most letters in one step for records that the log no longer has.
+    private static let bareLetterCountMax: Int64 = 10_000
+    /// Small, because the shard decompresses what it reads. A larger batch is read alone.
+    private static let letterReadByteCountMax = 64 << 10
+
+    /// Writes the dead letters of the first of `runs`, as far as one read reaches (KIP-1191).
+    ///
+    /// - Parameter done: Gets the offsets that need no letter any more; none if the attempt has failed.
+    func writeDeadLetters(of runs: [ShareState.Run], then done: @escaping ([Range<Offset>]) -> Void) {
+        // The group has stopped asking for letters since it gave these records up.
+        guard core.rules.writesDeadLetters else { return done(runs.map(\.offsets)) }
+        let topic = settings.deadLetterTopic
+        let fail = { [self] (reason: String) in
+            shard.queues.totals.deadLetterFailureCount += 1
+            shard.logger.warning(
+                "share group '\(key.group)' keeps records of \(partition.folder) until their dead letters can be written: \(reason)",
+                limitedBy: "share dead letters")
+            done([])
+        }
+        guard shard.image.topic(named: topic) != nil else { return fail("topic '\(topic)' does not exist") }
+        guard shard.configs[.takesDeadLetters, of: topic] else {
+            return fail("topic '\(topic)' needs errors.deadletterqueue.group.enable=true")
+        }
+        readRecords(of: runs) { [self] found in
+            guard let (records, end) = found else { return fail("the log cannot be read") }
+            let (batches, count) = letters(for: records, of: runs, in: topic)
+            shard.storeDeadLetters(batches, in: topic, from: key.partition.index, for: client) { [self] failure in
+                if let failure { return fail("topic '\(topic)' \(failure.reason)") }
+                shard.queues.totals.deadLetterCount += count
+                done(runs.map { $0.offsets.clamped(to: .zero..<end) }.filter { !$0.isEmpty })
+            }
+        }
+    }
+
+    /// The records from the first of `runs` to the offset `end`. Those that retention has removed come without content.
+    private func readRecords(of runs: [ShareState.Run], reply: @escaping ((records: [Record], end: Offset)?) -> Void) {
+        let (first, start) = (runs[0].offsets.lowerBound, partition.log.logStartOffset)
+        guard first >= start else {
+            let end = min(start, first + Self.bareLetterCountMax)
+            let offsets = first.rawValue..<end.rawValue
+            return reply((offsets.map { Record(offset: Offset($0), timestamp: .none, value: nil) }, end))
+        }
+        readBatches(from: first, byteCountMax: Self.letterReadByteCountMax, committed: false) { [self] result in
+            guard case .success(let read) = result, let end = read.spans.last?.offsets.upperBound else {
+                return reply(nil)
+            }
+            let records = try? read.batches(holding: runs.map(\.offsets)).flatMap(shard.codecs.records)
+            reply(records.map { ($0, end) })
+        }
+    }
+
+    private func letters(
+        for records: [Record], of runs: [ShareState.Run], in topic: String
+    ) -> (batches: [SharedBytes], count: Int64) {
+        let byteCountMax = PartitionSettings(shard.configs, topic: topic).batchBytesMax
+        var letters = DeadLetterBatches(at: shard.wallClock, byteCountMax: byteCountMax)
+        var (rest, count) = (runs[...], Int64(0))
+        for record in records {
+            rest = rest.drop { $0.offsets.upperBound <= record.offset }
+            guard let run = rest.first, run.offsets.contains(record.offset) else { continue }
+            let bare = Record(timestamp: .none, value: nil, headers: headers(at: record.offset, of: run))
+            var copy = record
+            copy.headers += bare.headers
+            // A record that the topic would refuse must not hold up all later letters.
+            let isCopied = settings.copiesRecords && letters.canHold(copy)
+            letters.add(isCopied ? copy : bare, using: shard.codecs.compressor)
+            count += 1
+        }
+        return (letters.finish(using: shard.codecs.compressor), count)
+    }
+
+    private func headers(at offset: Offset, of run: ShareState.Run) -> [RecordHeader] {
+        let reason = run.cause == .rejected ? "a member rejected the record" : "the last delivery attempt failed"
+        let fields = [
+            ("topic", partition.topic), ("partition", "\(key.partition.index)"), ("offset", "\(offset)"),
+            ("group", key.group.rawValue), ("delivery.count", "\(run.failureCount)"), ("message", reason),
+        ]
+        return fields.map { RecordHeader(key: SharedBytes("__dlq.errors.\($0)"), value: SharedBytes($1)) }
+    }
+}

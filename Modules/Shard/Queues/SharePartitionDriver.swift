@@ -1,0 +1,250 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import ClusterSecurity
+internal import Primitives
+internal import Replication
+internal import Settings
+internal import ShareGroups
+internal import StorageEngine
+
+/// Drives one share partition while this shard leads its partition and a session uses it.
+///
+/// Requests change the core at once. What follows from them is done in a `turn` after the round, so that the
+/// acknowledgements and acquisitions of one round share a save.
+final class SharePartitionDriver {
+    /// The pause after a read that found nothing where records should be, as when the disk is busy.
+    private static let stallMilliseconds: Int64 = 50
+
+    let key: ShareKey
+    let partition: Partition
+    unowned let shard: BrokerShard
+    private(set) var core: SharePartition
+    private(set) var settings: ShareSettings
+    /// The member that fetched last. Dead letters are written with its rights.
+    private(set) var client: ClientIdentity
+    private(set) var isStopped = false
+    private var replies: [RequestToken: (ShareRefusal?) -> Void] = [:]
+    private var lastToken = RequestToken(0)
+    /// The fetches that wait for records, the longest first.
+    private var waiting: [ShareWatch] = []
+    /// Present while the partition wakes this driver.
+    private var watch: UInt64?
+    private var stalledUntil: Instant?
+    private var isTurnDue = false
+    private let timer = DeadlineTimer()
+    /// The bytes for each offset in the latest read, which size the next one.
+    private var offsetByteCount = BrokerShard.coldByteCountMax
+
+    init(_ key: ShareKey, of partition: Partition, for client: ClientIdentity, on shard: BrokerShard) {
+        (self.key, self.partition, self.client, self.shard) = (key, partition, client, shard)
+        settings = ShareSettings(of: key.group, reading: partition.topic, on: shard)
+        core = SharePartition(leaderEpoch: partition.leaderEpoch, rules: settings.rules)
+    }
+
+    /// Changes the core, and plans the turn that carries the change out.
+    func change<Value>(_ body: (inout SharePartition) -> Value) -> Value {
+        catchUp()
+        defer { plan() }
+        return body(&core)
+    }
+
+    /// Stops because this broker no longer leads. Waiting requests are told so.
+    func resign() {
+        var effects: [SharePartition.Effect] = []
+        core.resign(at: shard.now, into: &effects)
+        stop()
+        for effect in effects { perform(effect) }
+        while let watch = waiting.popLast() { watch.look() }
+    }
+
+    // MARK: Requests
+
+    func attach(_ session: ShareSessionID, of client: ClientIdentity) {
+        self.client = client
+        change { $0.attach(session) }
+    }
+
+    func acknowledge(
+        _ acknowledgements: [Acknowledgement], by session: ShareSessionID, reply: @escaping (ShareRefusal?) -> Void
+    ) {
+        catchUp()
+        lastToken = lastToken.next
+        do throws(ShareRefusal) {
+            try core.acknowledge(acknowledgements, by: session, lastToken, at: shard.now)
+        } catch {
+            return reply(error)
+        }
+        replies[lastToken] = reply
+        plan()
+    }
+
+    /// The offset of the first record that a fetch could acquire now.
+    private var readableOffset: Offset? {
+        let bound = settings.readsCommitted ? partition.lastStableOffset : partition.highWatermark
+        return core.nextOffset.flatMap { $0 < bound && stalledUntil == nil ? $0 : nil }
+    }
+
+    /// Reads the batches that a fetch could acquire records of: at least one, if there is any.
+    func read(for appetite: Appetite, byteCountMax: Int, reply: @escaping (Result<ReadBatches, ReadFailure>) -> Void) {
+        guard let offset = readableOffset else { return reply(.success(ReadBatches())) }
+        // Twice the estimate, since records differ and the first batch may be partly finished.
+        let estimate = 2 * Int(min(appetite.recordCount, core.rules.lockCountMax)) * offsetByteCount
+        readBatches(from: offset, byteCountMax: min(byteCountMax, estimate), committed: settings.readsCommitted) {
+            [self] result in
+            if case .success(let read) = result, !read.spans.isEmpty {
+                offsetByteCount = read.offsetByteCount
+            } else {
+                stalledUntil = shard.now.advanced(byMilliseconds: Self.stallMilliseconds)
+                plan()
+            }
+            reply(result)
+        }
+    }
+
+    func readBatches(
+        from offset: Offset, byteCountMax: Int, committed: Bool,
+        reply: @escaping (Result<ReadBatches, ReadFailure>) -> Void
+    ) {
+        let byteCountMax = min(byteCountMax, BrokerShard.coldByteCountMax)
+        let id = key.partition
+        let target = FetchTarget(topic: .id(id.topic), index: id.index, fetchOffset: offset, byteCountMax: byteCountMax)
+        var reader = RecordReader(
+            mayReadFollower: false, readsCommitted: committed, rack: nil, deadline: shard.busyDiskDeadline)
+        reader.needsBytes = true
+        shard.read(partition, target, for: reader, byteCountMax: byteCountMax, minOneBatch: true) {
+            reply($0.map { ReadBatches($0, from: offset) })
+        }
+    }
+
+    /// - Parameter saved: Called later if there are records. They may be sent if it gets nil.
+    func acquire(
+        from read: ReadBatches, _ appetite: Appetite, for session: ShareSessionID,
+        saved: @escaping (ShareRefusal?) -> Void
+    ) -> [AcquiredRecords] {
+        guard !read.spans.isEmpty else { return [] }
+        lastToken = lastToken.next
+        let acquired = change { $0.acquire(from: read.spans, appetite, for: session, lastToken, at: shard.now) }
+        if !acquired.isEmpty { replies[lastToken] = saved }
+        return acquired
+    }
+
+    /// Has a fetch look again when there are records, after the fetches that have waited longer.
+    func enqueue(_ watch: ShareWatch) {
+        waiting.append(watch)
+        shard.markAwaited(partition)
+        plan()
+    }
+
+    func dequeue(_ watch: ShareWatch) { waiting.removeAll { $0 === watch } }
+
+    // MARK: Turns
+
+    /// Tells the core of changed settings and of retention.
+    private func catchUp() {
+        if settings.imageOffset != shard.imageOffset {
+            settings = ShareSettings(of: key.group, reading: partition.topic, on: shard)
+            core.rules = settings.rules
+        }
+        core.logStarts(at: partition.log.logStartOffset)
+    }
+
+    private var hasNews: Bool { !waiting.isEmpty && (readableOffset != nil || shard.isDraining) }
+
+    private func plan() {
+        guard !isStopped, !isTurnDue else { return }
+        let deadline = [core.nextDeadline, stalledUntil].compactMap(\.self).min()
+        if hasNews || core.isIdle || deadline ?? .distantFuture <= shard.now {
+            isTurnDue = true
+            shard.schedule(afterMilliseconds: 0) { [weak self] in self?.turn() }
+            return
+        }
+        timer.follow(deadline, on: shard) { [weak self] in self?.turn() }
+        // Producers pay for a watcher, so there is one only while a fetch waits.
+        if waiting.isEmpty {
+            if let watch = watch.take() { partition.unwatch(watch) }
+        } else if watch == nil {
+            let id = shard.nextWatch()
+            partition.watch(id, readsCommitted: false) { [weak self] in self?.plan() }
+            watch = id
+        }
+    }
+
+    private func turn() {
+        guard !isStopped else { return }
+        // The answers that a resigning leader gives can let a connection go on to a request that makes a new driver.
+        guard partition.isLeader, partition.leaderEpoch == core.leaderEpoch else { return resign() }
+        isTurnDue = true
+        if stalledUntil ?? .distantFuture <= shard.now { stalledUntil = nil }
+        catchUp()
+        // A fetch that gets nothing goes to the back of the queue, and waits for the next turn.
+        for _ in waiting.indices where hasNews { waiting.removeFirst().look() }
+        var effects: [SharePartition.Effect] = []
+        core.advance(to: shard.now, into: &effects)
+        for effect in effects { perform(effect) }
+        isTurnDue = false
+        if core.isIdle { stop() } else { plan() }
+    }
+
+    private func stop() {
+        guard !isStopped else { return }
+        isStopped = true
+        timer.cancel(on: shard)
+        if let watch = watch.take() { partition.unwatch(watch) }
+        shard.queues.drop(self)
+    }
+
+    private func perform(_ effect: SharePartition.Effect) {
+        switch effect {
+        case .open: open()
+        case .save(let lease, let revision, let state):
+            var stored = StoredShare(state)
+            (stored.lease, stored.revision) = (lease, revision)
+            shard.keep(stored, of: key) { [self] reply in
+                let refusal: ShareRefusal? = if case .failure(let refusal) = reply { refusal } else { nil }
+                change { $0.saved(revision: revision, refusal, at: shard.now) }
+            }
+        case .answer(let token, let refusal): replies.removeValue(forKey: token)?(refusal)
+        case .writeDeadLetters(let runs):
+            writeDeadLetters(of: runs) { [self] offsets in change { $0.wroteDeadLetters(of: offsets, at: shard.now) } }
+        }
+    }
+
+    // MARK: Opening
+
+    private func open() {
+        let epoch = partition.leaderEpoch
+        findFirstOffset { [self] first in
+            guard let first, !isStopped else { return opened(.failure(.unavailable)) }
+            var initial = StoredShare(ShareState(end: first, logEpoch: epoch))
+            initial.leaderEpoch = epoch
+            shard.keep(initial, of: key) { [self] in opened($0) }
+        }
+    }
+
+    /// Where a group begins that has no state yet (`share.auto.offset.reset`); nil if the log cannot be read.
+    private func findFirstOffset(_ reply: @escaping (Offset?) -> Void) {
+        let end = partition.highWatermark
+        switch settings.offsetReset {
+        case .earliest: reply(partition.log.logStartOffset)
+        case .latest: reply(end)
+        case .byDuration(let milliseconds):
+            let wall = shard.wallClock
+            let time = wall.advanced(byMilliseconds: -min(Int64(milliseconds), wall.rawValue))
+            shard.offset(in: partition, atOrAfter: time) { reply(try? $0.map { $0 ?? end }.get()) }
+        }
+    }
+
+    private func opened(_ reply: ShareStore.Reply) {
+        guard !isStopped else { return }
+        let result = reply.flatMap { stored -> Result<StoredShare, ShareRefusal> in
+            guard var stored else { return .failure(.unavailable) }
+            // After an unclean election the log has other records where the state's epoch has lost its own.
+            let (log, epoch) = (partition.log, stored.state.logEpoch)
+            let epochEnd = epoch == .none ? nil : log.endOffset(of: epoch)?.endOffset
+            stored.state.truncate(to: min(epochEnd ?? log.writtenOffset, log.writtenOffset))
+            return .success(stored)
+        }
+        change { $0.opened(result, at: shard.now) }
+        catchUp()
+    }
+}

@@ -1,0 +1,180 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Groups
+internal import Metadata
+internal import NodeRuntime
+package import Primitives
+package import RecordBatch
+internal import Settings
+package import ShareGroups
+package import WireProtocol
+
+/// Drives the store of share state in one partition of `__consumer_offsets`, beside that partition's group coordinator.
+typealias ShareStoreDriver = CoordinatorDriver<ShareStore>
+
+extension ShareStore.Event: CoordinatorEvent {
+    package typealias Request = ShareStore.Request
+}
+
+extension ShareStore: DrivenCoordinator {
+    package var nextDeadline: Instant? { nil }
+
+    package mutating func step(_ event: Event, at now: Instant, wall: Timestamp, into effects: inout [Effect]) {
+        step(event, into: &effects)
+    }
+
+    package mutating func replay(_ batch: Batch, on shard: BrokerShard) throws {
+        guard !batch.header.isControl else { return }
+        var records = try Records(batch, using: shard.codecs.storedDecompressor)
+        // A batch has either share state alone or none.
+        while let record = try records.next(), let key = record.key,
+            let decoded = try ShareRecord(key: key, value: record.value)
+        {
+            replay(decoded)
+        }
+    }
+
+    package static func beginServing(_ driver: CoordinatorDriver<ShareStore>) {
+        driver.step(.loaded)
+        driver.forgetDeletedTopics()
+    }
+
+    package static func perform(_ effect: Effect, by driver: CoordinatorDriver<ShareStore>) {
+        switch effect {
+        case .reply(let token, let reply): driver.deliver(reply, to: token)
+        case .append(let records, let ticket):
+            driver.shard.appendInternal(records.map { $0.encoded() }, in: driver.partition) { [weak driver] failure in
+                driver?.step(.appended(ticket, isDurable: failure == nil))
+            }
+        }
+    }
+}
+
+extension ShareStoreDriver {
+    /// If the log refuses the removals, the next coordinator finds the states again and repeats them.
+    fileprivate func forgetDeletedTopics() {
+        for (group, topics) in coordinator.topicsByGroup {
+            let gone = topics.filter { shard.image.topic($0) == nil }
+            if !gone.isEmpty { submit(.remove(group, topics: gone)) { _ in } }
+        }
+    }
+}
+
+// MARK: On the coordinator's shard
+
+extension Queues {
+    func makeStore(in partition: Partition) -> ShareStoreDriver {
+        let store = ShareStore(epoch: partition.leaderEpoch, countMax: shard.node.settings[.sharePartitionCountMax])
+        let driver = CoordinatorDriver(store, of: partition, on: shard)
+        stores[partition.id.index] = driver
+        return driver
+    }
+
+    /// Where a group stands in each partition that it has read. Empty unless this shard coordinates the group.
+    package func progress(of group: ShareGroupID) -> [(partition: PartitionID, state: ShareState)] {
+        let states = store(of: group)?.coordinator.states(of: group) ?? [:]
+        return states.map { (partition: $0.key, state: $0.value) }.sorted { $0.partition < $1.partition }
+    }
+
+    /// Passes a request to the store of `group`, which this shard must coordinate.
+    package func submit(
+        _ request: ShareStore.Request, of group: ShareGroupID, reply: @escaping (ShareStore.Reply) -> Void
+    ) {
+        guard let store = store(of: group), store.isLoaded, !shard.isDraining else {
+            return reply(.failure(.unavailable))
+        }
+        // Nothing would ever remove the state of a group or topic that does not exist.
+        if case .open(let key, _, _) = request {
+            let summary = shard.groups[store.partition.id.index]?.coordinator.summary(of: GroupID(group.rawValue))
+            guard let summary, summary.type == .share, summary.state != .dead else {
+                return reply(.failure(.groupNotFound))
+            }
+            guard shard.image.partition(key.partition) != nil else { return reply(.failure(.unavailable)) }
+        }
+        store.submit(request, reply: reply)
+    }
+
+    /// Removes the states of a group. The coordinator calls this before it appends the group's own tombstone, so a log
+    /// that has that tombstone has these too.
+    func remove(_ group: ShareGroupID) { submit(.remove(group, topics: nil), of: group) { _ in } }
+
+    func forgetDeletedTopics() {
+        for (_, store) in stores.sorted(by: { $0.key < $1.key }) where store.isLoaded { store.forgetDeletedTopics() }
+    }
+
+    private func store(of group: ShareGroupID) -> ShareStoreDriver? {
+        shard.coordinatorPartition(of: GroupID(group.rawValue)).flatMap { stores[$0.index] }
+    }
+}
+
+// MARK: From a partition's leader
+
+extension BrokerShard {
+    /// A little longer than the coordinator waits for its replicas.
+    private static let shareStateMilliseconds: Int64 = 6_000
+
+    /// Opens or saves the state of a share partition, on whichever broker coordinates its group.
+    ///
+    /// - Parameter stored: Without a lease, it asks for an opening.
+    func keep(_ stored: StoredShare, of key: ShareKey, reply: @escaping (ShareStore.Reply) -> Void) {
+        let id = coordinatorPartition(of: GroupID(key.group.rawValue))
+        guard let leader = id.flatMap(image.partition)?.leader else { return reply(.failure(.unavailable)) }
+        guard leader != node.id else { return keepHere(stored, of: key, reply: reply) }
+        guard let peerCalls, let endpoint = image.broker(leader)?.rpc else { return reply(.failure(.unavailable)) }
+        let request = Replicas.KeepShareStateRequest.with {
+            ($0.group, $0.topicID, $0.partitionIndex) = (key.group.rawValue, key.partition.topic, key.partition.index)
+            ($0.leaderEpoch, $0.lease, $0.revision) = (stored.leaderEpoch, stored.lease.rawValue, stored.revision)
+            $0.state = stored.state.encoded()
+        }
+        peerCalls.call(
+            leader, at: endpoint, Replicas.keepShareState, request, withinMilliseconds: Self.shareStateMilliseconds
+        ) { reply((try? $0.get())?.reply ?? .failure(.unavailable)) }
+    }
+
+    private func keepHere(_ stored: StoredShare, of key: ShareKey, reply: @escaping (ShareStore.Reply) -> Void) {
+        guard let id = coordinatorPartition(of: GroupID(key.group.rawValue)) else {
+            return reply(.failure(.unavailable))
+        }
+        let request: ShareStore.Request =
+            stored.lease == .none
+            ? .open(key, stored.leaderEpoch, initial: stored.state)
+            : .save(key, stored.lease, revision: stored.revision, stored.state)
+        ask(shard(of: id), { $0.queues.submit(request, of: key.group, reply: $1) }, then: reply)
+    }
+
+    /// The coordinator's end of `Replicas.keepShareState`.
+    package func serve(
+        _ request: Replicas.KeepShareStateRequest, reply: @escaping (Replicas.KeepShareStateResponse) -> Void
+    ) {
+        guard var stored = (try? ShareState(decoding: request.state)).map(StoredShare.init) else {
+            logger.error("another broker sends share state that this one cannot read", limitedBy: "share state")
+            return reply(Replicas.KeepShareStateResponse(.failure(.unavailable)))
+        }
+        (stored.leaderEpoch, stored.lease) = (request.leaderEpoch, Lease(request.lease))
+        stored.revision = request.revision
+        let partition = PartitionID(topic: request.topicID, index: request.partitionIndex)
+        keepHere(stored, of: ShareKey(ShareGroupID(request.group), partition)) {
+            reply(Replicas.KeepShareStateResponse($0))
+        }
+    }
+}
+
+extension Replicas.KeepShareStateResponse {
+    fileprivate init(_ reply: ShareStore.Reply) {
+        self.init()
+        switch reply {
+        case .failure(let reason): refusal = reason.rawValue
+        case .success(let stored?): (lease, state) = (stored.lease.rawValue, stored.state.encoded())
+        case .success(nil): break
+        }
+    }
+
+    fileprivate var reply: ShareStore.Reply {
+        guard refusal == 0 else { return .failure(ShareRefusal(rawValue: refusal) ?? .unavailable) }
+        guard lease != 0 else { return .success(nil) }
+        guard let state = try? ShareState(decoding: state) else { return .failure(.unavailable) }
+        var stored = StoredShare(state)
+        stored.lease = Lease(lease)
+        return .success(stored)
+    }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// Keeps the states of the share partitions whose groups belong to one partition of `__consumer_offsets`.
+///
+/// It decides on its memory, in the order of the log, and answers when the log has the records. Every record is a whole
+/// state, so a failed append needs no undoing: whatever a later answer tells has been written again.
+/// - SeeAlso: docs/decisions/0037-share-groups.md
+public struct ShareStore: Sendable {
+    public enum Request: Equatable, Sendable {
+        /// A leader takes the state over, or creates it as `initial`.
+        case open(ShareKey, LeaderEpoch, initial: ShareState)
+        case save(ShareKey, Lease, revision: Int64, ShareState)
+        /// An operator chooses where a group goes on.
+        case reset(ShareGroupID, [PartitionID: Offset])
+        /// Removes the states of a group in some topics; nil stands for all topics.
+        case remove(ShareGroupID, topics: Set<TopicID>?)
+    }
+
+    /// An opening is answered with what is stored now.
+    public typealias Reply = Result<StoredShare?, ShareRefusal>
+
+    public enum Event: Equatable, Sendable {
+        /// Every record of the partition has been replayed.
+        case loaded
+        case resigned
+        case requested(RequestToken, Request)
+        case appended(AppendTicket, isDurable: Bool)
+        /// The store has no deadlines.
+        case timePassed
+    }
+
+    public enum Effect: Equatable, Sendable {
+        case reply(RequestToken, Reply)
+        /// Write the records as one batch with acks=all, and report `.appended`.
+        case append([ShareRecord], AppendTicket)
+    }
+
+    /// About the most bytes of keys in one append.
+    private static let appendByteCountMax = 512 << 10
+
+    private let countMax: Int
+    private var isServing = false
+    private var groups: [ShareGroupID: [PartitionID: StoredShare]] = [:]
+    /// The number of states in `groups`.
+    public private(set) var count = 0
+    /// The removals that the log has not confirmed, each with its latest append. A repeated request writes them again.
+    private var unconfirmed: [ShareKey: AppendTicket] = [:]
+    private var appends: [AppendTicket: RequestToken] = [:]
+    private var waiting: [RequestToken: (appendCount: Int, reply: Reply)] = [:]
+    private var lastTicket = AppendTicket(0)
+    private var lastLease: Lease
+
+    /// - Parameter epoch: The leader epoch of the store's own partition, which keeps its leases apart from earlier ones.
+    public init(epoch: LeaderEpoch, countMax: Int) {
+        self.countMax = countMax
+        lastLease = Lease(Int64(epoch.rawValue) << 32)
+    }
+
+    /// The states of a group, by partition. Some may not be durable yet.
+    public func states(of group: ShareGroupID) -> [PartitionID: ShareState] { groups[group]?.mapValues(\.state) ?? [:] }
+
+    /// The groups that have states, sorted, each with its topics.
+    public var topicsByGroup: [(group: ShareGroupID, topics: Set<TopicID>)] {
+        groups.map { (group: $0.key, topics: Set($0.value.keys.map(\.topic))) }.sorted { $0.group < $1.group }
+    }
+
+    /// Applies a record. Records must come in the order of the log.
+    public mutating func replay(_ record: ShareRecord) {
+        let (group, partition) = (record.key.group, record.key.partition)
+        count += (record.stored == nil ? 0 : 1) - (self[record.key] == nil ? 0 : 1)
+        groups[group, default: [:]][partition] = record.stored
+        if groups[group]?.isEmpty == true { groups[group] = nil }
+    }
+
+    public mutating func step(_ event: Event, into effects: inout [Effect]) {
+        switch event {
+        case .loaded: isServing = true
+        case .resigned:
+            effects += waiting.keys.sorted().map { .reply($0, .failure(.unavailable)) }
+            (isServing, appends, waiting) = (false, [:], [:])
+        case .requested(let token, let request):
+            do throws(ShareRefusal) {
+                let (records, answer) = try decide(request)
+                write(records, answering: token, with: answer, into: &effects)
+            } catch {
+                effects.append(.reply(token, .failure(error)))
+            }
+        case .appended(let ticket, let isDurable): settle(ticket, isDurable: isDurable, into: &effects)
+        case .timePassed: break
+        }
+    }
+
+    private subscript(key: ShareKey) -> StoredShare? { groups[key.group]?[key.partition] }
+
+    private mutating func decide(_ request: Request) throws(ShareRefusal) -> ([ShareRecord], answer: StoredShare?) {
+        guard isServing else { throw .unavailable }
+        switch request {
+        case .open(let key, let leaderEpoch, let initial):
+            try checkRoom(for: [key])
+            var stored = self[key] ?? StoredShare(initial)
+            guard leaderEpoch >= stored.leaderEpoch else { throw .notLeader }
+            lastLease = lastLease.next
+            (stored.leaderEpoch, stored.lease, stored.revision) = (leaderEpoch, lastLease, 0)
+            return ([ShareRecord(key, stored)], stored)
+        case .save(let key, let lease, let revision, let state):
+            guard var stored = self[key], lease == stored.lease, revision >= stored.revision else { throw .fenced }
+            (stored.revision, stored.state) = (revision, state)
+            return ([ShareRecord(key, stored)], nil)
+        case .reset(let group, let starts):
+            try checkRoom(for: starts.keys.map { ShareKey(group, $0) })
+            let records = starts.sorted { $0.key < $1.key }.map { partition, start in
+                var stored = StoredShare(ShareState(end: start))
+                stored.leaderEpoch = groups[group]?[partition]?.leaderEpoch ?? .none
+                return ShareRecord(ShareKey(group, partition), stored)
+            }
+            return (records, nil)
+        case .remove(let group, let topics):
+            let keys = (groups[group] ?? [:]).keys.map { ShareKey(group, $0) } + unconfirmed.keys
+            let removed = keys.filter { $0.group == group && topics?.contains($0.partition.topic) != false }
+            return (removed.sorted().map { ShareRecord($0, nil) }, nil)
+        }
+    }
+
+    private func checkRoom(for keys: [ShareKey]) throws(ShareRefusal) {
+        let newCount = keys.count { self[$0] == nil }
+        guard newCount == 0 || count + newCount <= countMax else { throw .tooManySharePartitions }
+    }
+
+    private mutating func write(
+        _ records: [ShareRecord], answering token: RequestToken, with answer: StoredShare?, into effects: inout [Effect]
+    ) {
+        guard let group = records.first?.key.group else { return effects.append(.reply(token, .success(answer))) }
+        let partCountMax = Self.appendByteCountMax / (group.byteCount + 80)
+        for start in stride(from: 0, to: records.count, by: partCountMax) {
+            let part = Array(records[start...].prefix(partCountMax))
+            lastTicket = lastTicket.next
+            for record in part {
+                replay(record)
+                unconfirmed[record.key] = record.stored == nil ? lastTicket : nil
+            }
+            appends[lastTicket] = token
+            waiting[token, default: (0, .success(answer))].appendCount += 1
+            effects.append(.append(part, lastTicket))
+        }
+    }
+
+    private mutating func settle(_ ticket: AppendTicket, isDurable: Bool, into effects: inout [Effect]) {
+        guard let token = appends.removeValue(forKey: ticket), var request = waiting.removeValue(forKey: token) else {
+            return
+        }
+        if !isDurable {
+            request.reply = .failure(.unavailable)
+        } else if !unconfirmed.isEmpty {
+            unconfirmed = unconfirmed.filter { $0.value != ticket }
+        }
+        request.appendCount -= 1
+        if request.appendCount == 0 { effects.append(.reply(token, request.reply)) } else { waiting[token] = request }
+    }
+}
