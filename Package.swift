@@ -91,6 +91,7 @@ let modules: [Target] = [
     cModule("COpenSSL", links: ["ssl", "crypto"]),
     cModule("CCurl", links: ["curl"]),
     cModule("CMarkdown", links: ["cmark-gfm", "cmark-gfm-extensions"]),
+    cModule("CPatterns", links: []),
 
     // Base.
     module("Primitives", .on, ["CShims"]),
@@ -225,11 +226,11 @@ let modules: [Target] = [
     module(
         "PortalService", .off,
         [
-            "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol", "ClusterSecurity",
-            "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry", "DataContracts",
-            "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Markdown", "Telemetry", "AdminClient",
-            "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI", "Logging", "OrderedCollections",
-            "Yams",
+            "CPatterns", "Primitives", "Text", "Cryptography", "RecordBatch", "WireProtocol", "AdminProtocol",
+            "ClusterSecurity", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "SchemaRegistry",
+            "DataContracts", "RecordSearch", "TextFiles", "Transport", "HTTPCalls", "TokenCheck", "Markdown",
+            "Telemetry", "AdminClient", "MyelinClient", "RegistryClient", "Tables", "UsageStore", "PortalAPI",
+            "Logging", "OrderedCollections", "Yams",
         ]),
     module(
         "PortalWeb", .off,
@@ -244,9 +245,9 @@ let modules: [Target] = [
             "Subjects/Applications/Snippets", "Subjects/Applications/Templates", "Subjects/Community/Templates",
             "Subjects/Completeness/Templates", "Subjects/Contracts/Templates", "Subjects/Home/Templates",
             "Subjects/Ledger/Templates", "Subjects/Lineage/Templates", "Subjects/Notices/Templates",
-            "Subjects/Platform/Templates", "Subjects/Products/Templates", "Subjects/Records/Templates",
-            "Subjects/Requests/Templates", "Subjects/Retirement/Templates", "Subjects/Schemas/Templates",
-            "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
+            "Subjects/Patterns/Templates", "Subjects/Platform/Templates", "Subjects/Products/Templates",
+            "Subjects/Records/Templates", "Subjects/Requests/Templates", "Subjects/Retirement/Templates",
+            "Subjects/Schemas/Templates", "Subjects/Tenants/Templates", "Subjects/Topics/Templates", "Views/Templates",
         ]),
     module(
         "Portal", .off,

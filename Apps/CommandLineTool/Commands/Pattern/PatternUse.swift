@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ArgumentParser
+import Foundation
+import PortalAPI
+import Text
+import Transport
+
+/// One project of one cluster, and where its archive goes.
+struct ProjectOptions: ParsableArguments {
+    @Argument(help: ArgumentHelp("The project.", valueName: "tenant.name"))
+    var project: String
+
+    @Option(
+        name: [.customShort("f"), .long],
+        help: ArgumentHelp("New ZIP file to write. Without it: TENANT.NAME.zip.", valueName: "file"),
+        completion: .file())
+    var file: String?
+
+    @OptionGroup var environment: EnvironmentOptions
+
+    var path: String { file ?? "\(project).zip" }
+
+    func name() throws -> ApplicationName {
+        guard let name = ApplicationName(project) else {
+            throw Failure.usage("Name the tenant, too: payments.\(project)", advice: [])
+        }
+        return name
+    }
+
+    func download(from portal: PortalSession) async throws {
+        let name = try name()
+        let archive = try await portal.success(
+            of: PortalCall(.get, "tenants", name.tenant, "projects", name.name, "archive", query: environment.query))
+        do {
+            try Data(archive.body).write(to: URL(filePath: path), options: .withoutOverwriting)
+        } catch {
+            throw Failure(
+                "\(path) cannot be written: \(reason(error))",
+                advice: ["Name another file: myelin pattern download \(project) --file FILE"])
+        }
+    }
+}
+
+struct PatternUse: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "use", abstract: "Creates what a pattern declares, shows the key, and downloads the project.",
+        discussion: """
+            A second run creates only what is missing, and leaves the key as it is.
+
+            EXAMPLES:
+              myelin pattern use retries payments.charges --dry-run
+              myelin pattern use retries payments.charges
+            """)
+
+    @Argument(help: "Name of the pattern.")
+    var pattern: String
+
+    @OptionGroup var project: ProjectOptions
+
+    @Flag(name: .customLong("dry-run"), help: "Show the plan, change nothing.")
+    var validateOnly = false
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let name = try project.name()
+        let steps = ["tenants", name.tenant, "patterns", pattern] + (validateOnly ? ["check"] : [])
+        let body = NewProject(name: name.name, environment: project.environment.environment)
+        let view: Verbatim<ProjectView> = try await portal.call(PortalCall(.post, steps, query: [], body: body))
+        // The key comes first, because the portal does not give it again if the download fails.
+        try context.show(view, as: outputOptions.output)
+        guard !validateOnly else { return }
+        if FileManager.default.fileExists(atPath: project.path) {
+            return context.console.note("\(project.path) exists, and is left as it is".printable)
+        }
+        try await project.download(from: portal)
+        context.console.note("the project is in \(project.path): unpack it, and follow its README.md".printable)
+    }
+}
+
+extension ProjectView: Tabular {
+    func lines(on terminal: Terminal) -> [String] {
+        let rows: [[Cell]] = (steps ?? []).map { step in
+            let state = step.isNew ? (keys == nil ? "would be created" : "created") : "exists"
+            return [Cell(step.kind.rawValue), Cell(step.name), Cell(([state] + step.changes).joined(separator: "; "))]
+        }
+        let secrets = (keys ?? []).map {
+            "the key of \($0.name), shown this once: \($0.clientConfig["sasl.password"] ?? "")"
+        }
+        let table = Table([.text("KIND"), .text("NAME"), .text("STATE")], rows)
+        return .sections(table.section(on: terminal), secrets.map(\.printable))
+    }
+}
+
+struct PatternProjects: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "projects", abstract: "Lists what a tenant has made from patterns.",
+        discussion: """
+            EXAMPLES:
+              myelin pattern projects payments
+            """)
+
+    @Argument(help: "Name of the tenant.", completion: .tenants)
+    var tenant: String
+
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        let projects: [ProjectView] = try await portal.list("tenants", tenant, "projects")
+        let list = try BodyList(
+            "projects", projects, columns: ["PROJECT", "PATTERN", "CLUSTER"],
+            empty: "no projects; make one: myelin pattern use PATTERN \(tenant.printable).NAME"
+        ) { [$0.name, $0.pattern, $0.environment] }
+        try context.show(list, as: outputOptions.output)
+    }
+}
+
+struct PatternDownload: ParsableCommand, PortalCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "download", abstract: "Downloads the files of a project again.",
+        discussion: """
+            EXAMPLES:
+              myelin pattern download payments.charges
+            """)
+
+    @OptionGroup var project: ProjectOptions
+    @OptionGroup var portalOptions: PortalOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ portal: PortalSession, in context: CommandEnvironment) async throws {
+        try await project.download(from: portal)
+        let document: JSONValue = ["name": .string(project.project), "file": .string(project.path)]
+        try context.show(Sentence("\(project.project) is in \(project.path)", document), as: outputOptions.output)
+    }
+}

@@ -1,0 +1,153 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import FoundationEssentials
+internal import OrderedCollections
+internal import PortalAPI
+internal import Primitives
+internal import RegistryClient
+internal import SchemaRegistry
+package import Tenancy
+internal import Text
+
+// MARK: Making a project
+
+extension SelfService {
+    /// What the use of a pattern would create. Changes nothing, and throws what `create` would be refused for.
+    package func plan(
+        _ name: String, of tenant: String, from pattern: String, in environment: String?, by account: Account
+    ) async throws -> ProjectPlan {
+        let environment = try self.environment(environment)
+        _ = try await store.read { try $0.tenant(tenant, for: account, as: .developer) }
+        let (pattern, files) = try await self.pattern(pattern)
+        let project = Project(name, of: tenant, in: environment.name, from: pattern)
+        try await environment.probeIfSilent()
+        _ = try await environment.clientEndpoint()
+        for topic in project.topics where try await isCatalogued(topic.name, in: environment) {
+            try await lookAgain(at: topic.name, in: environment)
+        }
+        let (parts, new) = try await store.read { rows in
+            var draft = Draft(rows, at: .now)
+            let parts = try draft.createProject(project, topics: project.topics, by: account)
+            for topic in parts.topics { try rows.checkDeadLetterTopic(in: topic.settings, of: topic) }
+            return (parts, Set(draft.changes.keys))
+        }
+        var plan = ProjectPlan(project: project, topics: project.topics)
+        var newTopics: [OwnedTopic] = []
+        for (index, asked) in parts.topics.enumerated() {
+            guard new.contains(RowKey(kind: OwnedTopic.kind, id: asked.id)) else {
+                plan.steps.append(ProjectStep(.topic, asked.name, isNew: false))
+                continue
+            }
+            let (topic, changes) = try await environment.fitted(asked)
+            (plan.topics[index].partitionCount, plan.topics[index].settings) = (topic.partitionCount, topic.settings)
+            plan.steps.append(ProjectStep(.topic, topic.name, isNew: true, changes: changes))
+            newTopics.append(topic)
+        }
+        try await environment.requireRoom(for: newTopics)
+        for schema in project.schemas(in: files) {
+            let isNew = try await lacks(schema, isTopicNew: newTopics.contains { $0.name == schema.topic }, environment)
+            plan.steps.append(ProjectStep(.schema, schema.part.subject(of: schema.topic).rawValue, isNew: isNew))
+            if isNew { plan.schemas.append(schema) }
+        }
+        for application in parts.applications {
+            let isNew = new.contains(RowKey(kind: ClientApplication.kind, id: application.id))
+            plan.steps.append(ProjectStep(.application, application.user, isNew: isNew))
+            plan.steps.append(ProjectStep(.key, application.user, isNew: application.keys.isEmpty))
+        }
+        return plan
+    }
+
+    /// Carries out a plan, and returns the keys that it has issued.
+    ///
+    /// The rows are stored together or not at all. If the cluster fails afterwards, a new plan has what is left to do.
+    package func create(_ plan: ProjectPlan, by account: Account) async throws -> [ReadySettings] {
+        let (project, environment) = (plan.project, try self.environment(plan.project.environment))
+        try await claimName(of: project.tenant, in: environment, by: account)
+        let parts = try await store.change { try $0.createProject(project, topics: plan.topics, by: account) }
+        for topic in parts.topics { try await provisioner.settle(topic) }
+        for schema in plan.schemas {
+            _ = try await register(
+                schema.definition, as: schema.part, of: schema.topic, in: environment.name, by: account)
+        }
+        // Keys come last, because a key that was issued before a failure would be shown to nobody.
+        for application in parts.applications { try await provisioner.settle(application) }
+        var keys: [ReadySettings] = []
+        for application in parts.applications where application.keys.isEmpty {
+            keys.append(try await issue(application.replacementKey, to: application, by: account))
+        }
+        return keys
+    }
+
+    /// A topic that exists keeps the schemas that its team has registered since.
+    private func lacks(_ schema: ProjectSchema, isTopicNew: Bool, _ environment: ClusterEnvironment) async throws
+        -> Bool
+    {
+        let subject = schema.part.subject(of: schema.topic)
+        return try await environment.askRegistry {
+            guard try await !environment.registry.versionNumbers(of: subject).isEmpty else { return true }
+            guard isTopicNew else { return false }
+            guard try await environment.registry.check(schema.definition, in: subject).isCompatible else {
+                throw TenancyRefusal.conflict("subject '\(subject)' has a schema already, which \(schema.path) breaks")
+            }
+            return true
+        }
+    }
+}
+
+// MARK: Reading projects
+
+extension SelfService {
+    /// The projects of a tenant in all environments. Only members of the tenant may ask.
+    package func projects(of tenant: String, for account: Account) async throws -> [Project] {
+        try await store.read { rows in
+            try rows.tenant(tenant, for: account, as: .viewer)
+            let applications = try rows.all(ClientApplication.self, where: "tenant", is: tenant)
+            return try rows.patterns().flatMap { $0.projects(among: applications) }
+        }
+    }
+
+    /// The projects that the account's tenants have made from a pattern.
+    package func projects(from pattern: Pattern, ofTenantsOf account: Account) async throws -> [Project] {
+        try await store.read { rows in
+            let applications = try rows.all(Member.self, where: "account", is: account.email).flatMap {
+                try rows.all(
+                    ClientApplication.self, matching: ["pattern": pattern.name, "tenant": $0.tenant], atMost: 100)
+            }
+            return pattern.projects(among: applications)
+        }
+    }
+
+    /// The projects that any tenant has made from a pattern, found among the first `count` of their applications.
+    package func projects(from pattern: Pattern, atMost count: Int) async throws -> [Project] {
+        try await store.read {
+            pattern.projects(
+                among: try $0.all(ClientApplication.self, matching: ["pattern": pattern.name], atMost: count))
+        }
+    }
+
+    /// The files of a project as its pattern has them today, with the cluster's addresses and without a secret.
+    package func archive(
+        of name: String, of tenant: String, in environment: String?, for account: Account
+    ) async throws -> (name: String, bytes: [UInt8]) {
+        let environment = try self.environment(environment)
+        let project = try await projects(of: tenant, for: account).first {
+            [$0.name, $0.fullName].contains(name) && $0.environment == environment.name
+        }
+        guard let project else { throw TenancyRefusal.notFound("project", name: name) }
+        var texts = try await pattern(project.pattern.name).files.texts.mapValues(project.filled)
+        texts[PatternFiles.declaration] = nil
+        let config = try await environment.clientConfig(of: project.resource(project.pattern.applications[0].name))
+        let registryURL = try await environment.askRegistry { try await environment.registry.url() }
+        let client: JSONValue = [
+            "kafka": JSONValue(sorting: config, JSONValue.string), "registryURL": .string(registryURL),
+        ]
+        (texts[PatternFiles.clientSettings], texts[PatternFiles.authority]) = (client.text + "\n", config["ssl.ca.pem"])
+        return ("\(project.fullName).zip", ZipArchive(folder: project.fullName, texts).bytes)
+    }
+}
+
+extension Pattern {
+    fileprivate func projects(among applications: [ClientApplication]) -> [Project] {
+        Array(OrderedSet(applications.compactMap { Project(of: $0, from: self) }))
+    }
+}

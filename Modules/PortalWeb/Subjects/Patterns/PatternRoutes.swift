@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import Hummingbird
+internal import NIOCore
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var patternRoutes: [Route] {
+        [
+            Route(.get, "patterns", "The patterns that teams can start from", .account, query: .paging, use: patterns)
+                .offered(on: .patterns, by: "pattern list"),
+            Route(.get, "patterns/{pattern}", "One pattern, with its files", .account, use: pattern)
+                .offered(on: .pattern(":pattern"), .files(ofPattern: ":pattern"), by: "pattern show"),
+            Route(.put, "patterns/{pattern}", "Add a pattern, or replace it", .platformAdmin, use: putPattern)
+                .offered(on: .newPattern, .editPattern(":pattern"), by: "pattern add"),
+            Route(.delete, "patterns/{pattern}", "Remove a pattern that was added", .platformAdmin, use: removePattern)
+                .offered(on: .removePattern(":pattern"), by: "pattern remove"),
+            Route(
+                .post, "tenants/{tenant}/patterns/{pattern}/check", "What the use of a pattern would create",
+                .developer,
+                use: planProject
+            ).offered(on: .usePattern(":pattern"), by: "pattern use"),
+            Route(
+                .post, "tenants/{tenant}/patterns/{pattern}",
+                "Create the topics, schemas and applications of a pattern, or those of them that are missing",
+                .developer, use: createProject
+            ).offered(on: .usePattern(":pattern"), by: "pattern use"),
+            Route(
+                .get, "tenants/{tenant}/projects", "What a tenant has made from patterns", .viewer, query: .paging,
+                use: projects
+            ).offered(on: .pattern(":pattern"), by: "pattern projects"),
+            Route(
+                .get, "tenants/{tenant}/projects/{project}/archive", "The files of a project, without a secret",
+                .viewer,
+                query: [.environment], use: projectArchive
+            ).offered(on: .pattern(":pattern"), by: "pattern download"),
+        ]
+    }
+
+    private func patterns(_ call: Call) async throws -> OK<List<PatternView>> {
+        OK(List(try call.page(of: await service.patterns())) { PatternView($0) })
+    }
+
+    private func pattern(_ call: Call) async throws -> OK<PatternView> {
+        let (pattern, files) = try await service.pattern(call.path("pattern"))
+        return OK(PatternView(pattern, files: files))
+    }
+
+    private func putPattern(_ call: Call, _ folder: PatternFolder) async throws -> OK<PatternView> {
+        OK(PatternView(try await service.putPattern(call.path("pattern"), texts: folder.files, by: call.account)))
+    }
+
+    private func removePattern(_ call: Call) async throws -> Done {
+        try await service.removePattern(call.path("pattern"), by: call.account)
+        return Done()
+    }
+
+    private func plan(_ call: Call, _ new: NewProject) async throws -> ProjectPlan {
+        try await service.plan(
+            new.name, of: call.path("tenant"), from: call.path("pattern"), in: new.environment, by: call.account)
+    }
+
+    private func planProject(_ call: Call, _ new: NewProject) async throws -> OK<ProjectView> {
+        let plan = try await plan(call, new)
+        return OK(ProjectView(plan.project, steps: plan.steps, call))
+    }
+
+    private func createProject(_ call: Call, _ new: NewProject) async throws -> Created<ProjectView> {
+        let plan = try await plan(call, new)
+        var (view, keys) = (ProjectView(plan.project, steps: plan.steps, call), [ApplicationKey]())
+        for settings in try await call.service.create(plan, by: call.account) {
+            keys.append(try await key(with: settings))
+        }
+        view.keys = keys
+        return Created(view)
+    }
+
+    private func projects(_ call: Call) async throws -> OK<List<ProjectView>> {
+        let projects = try await service.projects(of: call.path("tenant"), for: call.account)
+        return OK(List(try call.page(of: projects)) { ProjectView($0, steps: nil, call) })
+    }
+
+    private func projectArchive(_ call: Call) async throws -> ZipFile {
+        let (name, bytes) = try await service.archive(
+            of: call.path("project"), of: call.path("tenant"), in: call.query(.environment), for: call.account)
+        return ZipFile(name: name, bytes: bytes)
+    }
+}
+
+private struct ZipFile: Reply {
+    static let kinds = [ReplyKind(status: .ok, body: nil, mediaType: "application/zip")]
+
+    /// Has no characters that need quoting in a header.
+    let name: String
+    let bytes: [UInt8]
+
+    func response() -> Response {
+        let headers: HTTPFields = [
+            .contentType: "application/zip", .cacheControl: "no-store",
+            .contentDisposition: "attachment; filename=\"\(name)\"",
+        ]
+        return Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(bytes: bytes)))
+    }
+}
+
+extension PatternView {
+    fileprivate init(_ pattern: Pattern, files: PatternFiles? = nil) {
+        self.init(
+            name: pattern.name, title: pattern.title, summary: pattern.summary, tags: pattern.tags,
+            isBuiltIn: pattern.isBuiltIn, topics: pattern.topics.map(\.name),
+            applications: pattern.applications.map(\.name), files: files?.texts)
+    }
+}
+
+extension ProjectView {
+    fileprivate init(_ project: Project, steps: [ProjectStep]?, _ call: Call) {
+        self.init(
+            name: project.fullName, tenant: project.tenant, environment: project.environment,
+            pattern: project.pattern.name, topics: project.topics.map(\.name),
+            applications: project.pattern.applications.map { project.resource($0.name) },
+            archive: "\(call.origin)\(PagePath.archive(of: project))")
+        self.steps = steps
+    }
+}

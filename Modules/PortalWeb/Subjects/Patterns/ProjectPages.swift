@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+// The use of a pattern, in three steps: the form, the plan, and the key with the download.
+extension PortalPages {
+    var projectPages: [PageRoute] {
+        [
+            .get(.usePattern(":pattern")) { visit in
+                let form = try await projectForm(visit)
+                guard form.groups.isEmpty else { return .page(PageView(form, at: .patterns)) }
+                let advice = Callout(
+                    "A project belongs to a team, and you are not a developer of any yet.", .neutral,
+                    link: PageLink("Make or join a team", .teams))
+                return .page(PageView(PageHead(heading: form.heading), at: .patterns, [advice]))
+            },
+            .post(.usePattern(":pattern")) { visit in
+                try await submit(projectForm(visit), at: .patterns) {
+                    let plan = try await service.plan(
+                        visit.values["name"], of: visit.values["team"], from: visit.part("pattern"),
+                        in: visit.environment, by: visit.account)
+                    guard visit.values.filled("planned") != nil, !visit.isPreview else { return planPage(plan, visit) }
+                    return try await resultPage(plan, keys: service.create(plan, by: visit.account))
+                }
+            },
+        ]
+    }
+
+    /// It has no fields for an account that is not a developer of any team.
+    private func projectForm(_ visit: Visit) async throws -> FormView {
+        let pattern = try await service.pattern(visit.part("pattern")).pattern
+        let teams = try await service.overview(for: visit.account).memberships.filter { $0.role >= .developer }
+        var fields: [FormField] = [
+            .choice("team", "Team", visit.values["team"], teams.map { ($0.tenant, $0.tenant) }),
+            .name(
+                "name", "Name of the project", visit.values,
+                help: "For example orders. Its topics and its application are named after it."),
+        ]
+        if service.environments.count > 1 {
+            let names = service.environments.map { ($0.name, $0.name) }
+            fields.append(.choice("environment", "Cluster", visit.environment ?? names[0].0, names))
+        }
+        return FormView(
+            heading: "Use “\(pattern.title)”", intro: "You see the plan before anything is created.",
+            action: .usePattern(pattern.name), csrf: visit.session.csrfToken,
+            groups: teams.isEmpty && visit.values.filled("team") == nil ? [] : [.init(fields: fields)],
+            submit: "Show the plan", cancelHref: .pattern(pattern.name))
+    }
+
+    private func planPage(_ plan: ProjectPlan, _ visit: Visit) -> PageAnswer {
+        let (project, address) = (plan.project, PagePath.usePattern(plan.project.pattern.name))
+        let chosen = [("team", project.tenant), ("name", project.name), ("environment", project.environment)]
+        let form = LineForm(
+            csrf: visit.session.csrfToken, href: address,
+            // Each plan has its own value, so that a later plan with the same names does not count as a double click.
+            fields: (chosen + [("planned", Secret.random(count: 12))]).map(FormField.hidden),
+            button: plan.steps.contains(where: \.isNew) ? "Create it and show the key" : "Go to the download")
+        let head = PageHead(
+            heading: "The plan for \(project.fullName)", tags: environmentTags(project.environment),
+            buttons: [PageLink("Choose another name", chosen.reduce(address) { $0.with($1.0, $1.1) })],
+            intro: "It keeps to the cluster’s policies and to your team’s quota. Nothing has been created yet.")
+        return .page(
+            PageView(head, at: .patterns, [Panel(project.pattern.title, [steps(of: plan, isDone: false), form])]))
+    }
+
+    private func resultPage(_ plan: ProjectPlan, keys: [ReadySettings]) async throws -> PageAnswer {
+        let project = plan.project
+        let head = PageHead(
+            heading: "\(project.fullName) is ready", tags: environmentTags(project.environment),
+            mainAction: PageLink("Download the project", .archive(of: project)),
+            intro: "The download has the cluster’s addresses and no secret, so it can go into your repository.")
+        var parts: [(any PageContent)?] = keys.map {
+            SecretView(lead: "The key of \($0.application.user)", secret: $0.clientConfig["sasl.password"] ?? "")
+        }
+        if keys.isEmpty { parts = [Callout("Its key stays as it is. If it is lost, give the application a new one.")] }
+        let readme = try await service.pattern(project.pattern.name).files.texts[PatternFiles.readme] ?? ""
+        let run = Panel("Unpack it, and follow its README", [Prose(project.filled(readme), below: 2)])
+        parts.append(Stack([run, Panel("What it has", [steps(of: plan, isDone: true)])], as: .two))
+        return .page(PageView(head, at: .patterns, parts))
+    }
+
+    private func steps(of plan: ProjectPlan, isDone: Bool) -> TableView? {
+        let rows: [[TableView.Cell]] = plan.steps.map { step in
+            let page: PagePath? =
+                switch step.kind {
+                case .topic: .topic(step.name)
+                case .application: .application(step.name)
+                case .schema, .key: nil
+                }
+            let name = TableView.Cell(
+                step.name, note: step.changes.isEmpty ? nil : step.changes.joined(separator: "; "),
+                href: isDone ? page.map { href($0, in: plan.project.environment) } : nil, isCode: true,
+                tags: step.isNew ? [] : [Tag("exists, and stays")])
+            return [name, .init(step.kind.rawValue)]
+        }
+        return TableView(["Name", "Kind"], rows: rows)
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Text
+
+extension Pattern {
+    /// Reads the declaration among the files. `Draft.putPattern` checks its names and texts.
+    public init(_ files: PatternFiles) throws(TenancyRefusal) {
+        do {
+            let value = try JSONValue(parsing: Array(files.texts[PatternFiles.declaration, default: ""].utf8))
+            let fields = try JSONFields(value, knowing: ["title", "summary", "tags", "topics", "applications"])
+            self.init(
+                name: files.id, title: try fields.required("title"), summary: try fields.required("summary"),
+                tags: try fields.list("tags", count: 0...5, JSONFields.text),
+                topics: try fields.list("topics", count: 0...10) { topic throws(ParseError) in try Topic(topic, files)
+                },
+                applications: try fields.list("applications", count: 1...5, Application.init))
+        } catch {
+            throw PatternFiles.refusal("\(PatternFiles.declaration): \(error)")
+        }
+    }
+}
+
+extension Pattern.Topic {
+    fileprivate init(_ value: JSONValue, _ files: PatternFiles) throws(ParseError) {
+        let fields = try JSONFields(
+            value, knowing: ["name", "description", "partitions", "settings", "classification", "schema", "keySchema"])
+        func file(_ member: String) throws(ParseError) -> String? {
+            guard let path = try fields.text(member) else { return nil }
+            guard files.texts[path] != nil else { throw ParseError("There is no such file.", at: "/\(member)") }
+            return path
+        }
+        self.init(
+            name: try fields.resourceName(), description: try fields.text("description") ?? "",
+            partitionCount: try fields.integer("partitions") ?? 0, settings: try fields.texts("settings"),
+            classification: try fields.word("classification") ?? .internal, valueSchema: try file("schema"),
+            keySchema: try file("keySchema"))
+    }
+}
+
+extension Pattern.Application {
+    fileprivate init(_ value: JSONValue) throws(ParseError) {
+        let fields = try JSONFields(value, knowing: ["name", "program"])
+        self.init(name: try fields.resourceName(), program: try fields.word("program") ?? .client)
+    }
+}
+
+extension JSONFields {
+    /// Refuses other members, which are most likely mistyped.
+    fileprivate init(_ value: JSONValue, knowing names: [String]) throws(ParseError) {
+        try self.init(value)
+        guard case .object(let members) = value, let other = members.first(where: { !names.contains($0.name) }) else {
+            return
+        }
+        throw ParseError("This is not one of \(names.joined(separator: ", ")).", at: "/\(other.name.prefix(60))")
+    }
+
+    fileprivate func required(_ name: String) throws(ParseError) -> String {
+        guard let text = try text(name) else { throw ParseError("This is missing.", at: "/\(name)") }
+        return text
+    }
+
+    fileprivate func resourceName() throws(ParseError) -> String {
+        let name = try required("name")
+        guard name.contains(Project.namePlaceholder) else {
+            throw ParseError("It needs \(Project.namePlaceholder), so that a team can use it twice.", at: "/name")
+        }
+        return name
+    }
+
+    fileprivate func word<Word: CaseIterable & RawRepresentable<String>>(_ name: String) throws(ParseError) -> Word? {
+        guard let text = try text(name) else { return nil }
+        guard let word = Word(rawValue: text.lowercased()) else {
+            let words = Word.allCases.map(\.rawValue).joined(separator: ", ")
+            throw ParseError("Expected one of \(words).", at: "/\(name)")
+        }
+        return word
+    }
+
+    fileprivate func list<Element>(
+        _ name: String, count: ClosedRange<Int>, _ read: (JSONValue) throws(ParseError) -> Element
+    ) throws(ParseError) -> [Element] {
+        let values = try value(name, Self.elements) ?? []
+        guard count.contains(values.count) else {
+            throw ParseError("Expected \(count.lowerBound) to \(count.upperBound) of them.", at: "/\(name)")
+        }
+        var elements: [Element] = []
+        for value in values { elements.append(try ParseError.within("\(name)/\(elements.count)", try read(value))) }
+        return elements
+    }
+}

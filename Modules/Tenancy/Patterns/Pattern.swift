@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// A way that works here: what it creates for a team. Its page and its project are among its `PatternFiles`.
+///
+/// - SeeAlso: docs/portal/patterns.md
+public struct Pattern: Row, Hashable {
+    public static let kind = "pattern"
+    /// The most that platform administrators may add. Lists and the search read all of them.
+    public static let countMax = 100
+
+    public struct Topic: Codable, Hashable, Sendable {
+        /// Without the tenant's prefix. Like the other texts, it may have placeholders.
+        public var name, description: String
+        /// 0 takes the cluster's default.
+        public var partitionCount: Int32
+        public var settings: [String: String]
+        public var classification: OwnedTopic.Classification
+        /// The paths of the files that have the schemas.
+        public var valueSchema, keySchema: String?
+    }
+
+    public struct Application: Codable, Hashable, Sendable {
+        public var name: String
+        public var program: Program
+    }
+
+    public var name, title, summary: String
+    public var tags: [String]
+    public var topics: [Topic]
+    /// Never empty.
+    public var applications: [Application]
+    /// When a pattern of this name was first added; nil for one that comes with Myelin.
+    public var addedAt: Timestamp?
+
+    public var id: String { name }
+    public var isBuiltIn: Bool { addedAt == nil }
+}
+
+extension Draft {
+    /// Adds a pattern, or replaces the one of its name. Only platform administrators may do this.
+    public mutating func putPattern(_ files: PatternFiles, by account: Account) throws -> Pattern {
+        try account.checkIsPlatformAdmin()
+        try Self.check(name: files.id, "name", example: "nightly-export")
+        // The page for adding a pattern has this name in its address.
+        guard files.id != "new" else {
+            throw TenancyRefusal.invalid(field: "name", "is reserved", validValue: "new-pattern")
+        }
+        var pattern = try Pattern(files)
+        do {
+            pattern.title = try text(pattern.title, "title", countMax: 80, example: "")
+            pattern.summary = try text(pattern.summary, "summary", countMax: 200, example: "")
+            pattern.tags = try pattern.tags.map { try text($0, "a tag", countMax: 30, example: "") }
+            _ = try trialTopics(of: pattern, by: account)
+        } catch TenancyRefusal.invalid(let field, let message, _) {
+            throw PatternFiles.refusal("\(PatternFiles.declaration): \(field) \(message)")
+        } catch TenancyRefusal.alreadyExists(let what, _) {
+            throw PatternFiles.refusal("\(PatternFiles.declaration): two \(what)s have the same name")
+        }
+        pattern.addedAt = try find(Pattern.self, pattern.id)?.addedAt ?? now
+        put(pattern)
+        put(files)
+        return pattern
+    }
+
+    /// Removes a pattern that was added. The topics and applications that teams have made from it stay.
+    public mutating func removePattern(_ name: String, by account: Account) throws {
+        try account.checkIsPlatformAdmin()
+        guard let pattern = try find(Pattern.self, name), let files = try find(PatternFiles.self, name) else {
+            throw TenancyRefusal.notFound("pattern", name: name)
+        }
+        delete(pattern)
+        delete(files)
+    }
+
+    /// The topics that the pattern gives a made-up tenant under the longest name that a project can have.
+    public func trialTopics(of pattern: Pattern, by account: Account) throws -> [OwnedTopic] {
+        var trial = self
+        // No real tenant has a capital letter.
+        trial.put(Tenant(name: "Trial", costCentre: "", contact: "", createdBy: account.email, createdAt: now))
+        let name = String(repeating: "x", count: Project.nameLengthMax)
+        let project = Project(name, of: "Trial", in: "", from: pattern)
+        return try trial.createProject(project, topics: project.topics, by: account).topics
+    }
+}
