@@ -50,6 +50,7 @@ extension Rows {
             .filter { $0.operation == .read && $0.state != .removing }
         let allowed = Set(granted.filter { $0.product == nil || $0.product == product.name }.map(\.application))
             .union(requests.keys)
+        let mayRead = Set(granted.map(\.application))
         let shared = Set(product.topics).intersection(successor?.topics ?? [])
         return try allowed.union(product.topics.flatMap { reads[$0, default: [:]].keys }).sorted().compactMap { user in
             guard let application = try find(ClientApplication.self, ClientApplication.id(product.environment, user)),
@@ -63,7 +64,7 @@ extension Rows {
             reader.readAt = lastRead(product.topics)
             reader.readAloneAt = lastRead(product.topics.filter { !shared.contains($0) })
             reader.request = requests[user]
-            reader.mayRead = application.tenant == product.tenant || granted.contains { $0.application == user }
+            reader.mayRead = application.tenant == product.tenant || mayRead.contains(user)
             reader.usesSuccessor =
                 successorRequests[user] != nil
                 || lastRead(successor?.topics.filter { !shared.contains($0) } ?? []) != nil

@@ -12,8 +12,9 @@ extension PortalPages {
             let tags = [Tag("waits for a decision", .warning)]
             return [.init($0.application ?? "", href: .request($0.id), tags: tags), .init("–"), .init("–")]
         }
+        let requests = Dictionary(details.requests.map { ($0.id, $0) }) { $1 }
         let readers: [[TableView.Cell]] = details.readers.map { reader in
-            let request = details.requests.first { $0.id == reader.request }
+            let request = reader.request.flatMap { requests[$0] }
             return [
                 .init(reader.application, href: request.map { .request($0.id) }),
                 .init(reader.access(to: details.product, until: request?.access?.expiresAt)), .init(reader.lastRead),

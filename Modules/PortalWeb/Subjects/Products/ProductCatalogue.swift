@@ -29,8 +29,6 @@ struct ProductCatalogue: PageContent {
     var domains: [Domain] = []
     var filters: [FormField] = []
     var cards: [Card] = []
-    var position: String?
-    var previousHref, nextHref: PagePath?
 }
 
 extension PortalPages {
@@ -63,12 +61,7 @@ extension PortalPages {
             let all = PageLink("All domains", href(domain: nil), isCurrent: query.domain == nil)
             view.domains.insert(.init(domain: all, productCount: ""), at: 0)
         }
-        if start > 0 { view.previousHref = href(domain: query.domain).with("from", max(0, start - Self.cardCount)) }
-        view.nextHref = found.next.map { href(domain: query.domain).with("from", $0) }
-        if start > 0 || found.next != nil {
-            let range = [start + 1, start + found.items.count, total].map { Words.grouped(Int64($0)) }
-            view.position = found.items.isEmpty ? "" : "\(range[0]) to \(range[1]) of \(range[2])"
-        }
+        let pager = Pager(href(domain: query.domain), start: start, count: Self.cardCount, hasMore: found.next != nil)
         let head = PageHead(
             heading: query.tenant.map { "Products of \($0)" } ?? "Products",
             buttons: [PageLink("Import a contract", .importContract), PageLink("What publishing needs", .productGate)],
@@ -76,7 +69,7 @@ extension PortalPages {
             intro: isFiltered
                 ? "\(Words.count(Int64(total), "product")) found."
                 : "Data that teams offer to each other, each with a person who answers for it.")
-        return .page(PageView(head, at: .products, [total == 0 && !isFiltered ? firstProductPanel : view]))
+        return .page(PageView(head, at: .products, [total == 0 && !isFiltered ? firstProductPanel : view, pager]))
     }
 
     /// For a team's page; nil if it has none that the account may see, and the account cannot make one.

@@ -16,7 +16,7 @@ extension ProductCatalogue {
                     product: PageLink("payments.sales", .product("payments.sales")),
                     cardTags: [Tag("deprecated", .warning)], about: "Every paid order", origin: "Sales · by payments",
                     ticks: [.init(holds: true), .init(holds: false)], score: "Not valuable")
-            ], position: "25 to 48 of 60", previousHref: .products, nextHref: .products.with("from", 48)),
+            ]),
         ProductCatalogue(),
     ]
 }

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import Tenancy
+import Testing
+
+@Suite("one approval for a whole product")
+struct ProductAccessTests {
+    private var world: TenancyWorld
+
+    init() throws {
+        world = try TenancyWorld.withProduct()
+        try world.act(as: .admin) { try $0.revoke("done", reason: nil, by: $1) }
+    }
+
+    @Test("readers get the topics that it gains, and are told of those that it loses")
+    mutating func following() throws {
+        #expect(try world.readable() == ["pay.orders"])
+        try world.setTopics(["orders", "refunds"])
+        #expect(try world.readable() == ["pay.orders", "pay.refunds"])
+        try world.setTopics(["refunds"], as: .developer)
+        #expect(try world.readable() == ["pay.refunds"])
+        #expect(try world.notices(.productChanged, for: .stranger).count == 1)
+    }
+
+    @Test("only an administrator adds a topic for readers, and a confidential one only with a confirmation")
+    mutating func sharing() throws {
+        #expect(throws: TenancyRefusal.self) { try world.setTopics(["orders", "refunds"], as: .developer) }
+        var secret = TopicEdit()
+        secret.classification = .confidential
+        try world.act(as: .admin) { try $0.updateTopic("pay.refunds", in: "production", secret, by: $1) }
+        let rule = "has to confirm that web may read pay.refunds, which holds confidential data"
+        #expect(throws: TenancyRefusal.invalid(field: "sharesRestricted", rule, validValue: "")) {
+            try world.setTopics(["orders", "refunds"])
+        }
+        var edit = ProductEdit(topics: ["orders", "refunds"])
+        edit.sharesRestricted = true
+        try world.act(as: .admin) { try $0.updateProduct("pay.sales", edit, by: $1) }
+        #expect(try world.readable() == ["pay.orders", "pay.refunds"])
+    }
+
+    @Test(
+        "a topic stays readable until each way to it has ended",
+        arguments: [["sales", "open", "twin"], ["twin", "open", "sales"]])
+    mutating func severalWays(revoked: [String]) throws {
+        try world.act(as: .admin) { try $0.approve("open", reason: nil, by: $1) }
+        try world.publish("twin", topics: ["orders"])
+        try world.grantProduct("pay.twin", id: "twin")
+        for id in revoked {
+            #expect(try world.readable() == ["pay.orders"])
+            try world.act(as: .stranger) { try $0.revoke(id, reason: nil, by: $1) }
+        }
+        #expect(try world.readable().isEmpty)
+    }
+
+    @Test("a later date extends the access, and its expiry ends it for all topics")
+    mutating func expiry() throws {
+        try world.setTopics(["orders", "refunds"])
+        #expect(throws: TenancyRefusal.self) { try world.grantProduct(id: "shorter", until: 2_000) }
+        try world.act(as: .admin) { try $0.revoke("sales", reason: nil, by: $1) }
+        try world.grantProduct(id: "short", until: 2_000)
+        try world.grantProduct(id: "long", until: 3_000)
+        #expect(try world.request("short")?.state == .expired)
+        let request = try #require(try world.request("long"))
+        let grant = try #require(try world.rows.grants(of: request).first)
+        try world.rows.decide(at: 2_999) { try $0.expire(grant.id) }
+        #expect(try world.readable().count == 2)
+        try world.rows.decide(at: 3_000) { try $0.expire(grant.id) }
+        #expect(try world.readable().isEmpty && world.request("long")?.state == .expired)
+    }
+
+    @Test("a topic that is made again under its name is not the product's, and the approval outlives the old one")
+    mutating func namesake() throws {
+        try world.setTopics(["orders", "refunds"])
+        try world.see("pay.orders", id: 99)
+        #expect(try world.product().topics == ["pay.refunds"] && world.readable() == ["pay.refunds"])
+        #expect(try world.notices(.productChanged, for: .developer).count == 1)
+        try world.setTopics(["orders", "refunds"])
+        #expect(try world.readable() == ["pay.orders", "pay.refunds"])
+    }
+
+    @Test("a topic that goes to another tenant leaves the product and its readers")
+    mutating func handedOver() throws {
+        try world.act(as: .platformAdmin) { try $0.createTenant("new", by: $1) }
+        try world.give("pay.orders", to: "new")
+        #expect(try world.product().topics.isEmpty && world.access(of: "web.shop", to: "pay.orders").rules.isEmpty)
+    }
+
+    @Test("a later application of the name inherits nothing, even from a product that had no topics")
+    mutating func applicationDeleted() throws {
+        try world.see("pay.orders", id: nil)
+        for grant in try world.rows.all(TopicAccess.self, where: "state", is: "removing") {
+            _ = try world.rows.decide { try $0.confirm(grant) }
+        }
+        try world.act(as: .stranger) { try $0.deleteApplication("web.shop", in: "production", by: $1) }
+        #expect(try world.request("sales")?.state == .revoked)
+    }
+}
