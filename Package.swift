@@ -351,6 +351,7 @@ let unitTests: [Target] = [
     tests("Metering", ["Primitives", "Metering"]),
     tests("Usage", ["Primitives", "Metering", "Usage"]),
     tests("Ledger", ["Primitives", "Governance", "Tenancy", "Metering", "Usage", "Ledger", "OrderedCollections"]),
+    tests("Adoption", ["Primitives", "Tenancy", "Metering", "Usage", "Ledger", "Adoption", "OrderedCollections"]),
     tests("Consensus", ["Primitives", "Consensus"], exclude: ["Scenarios"]),
     tests("Settings", ["Settings"]),
     tests(

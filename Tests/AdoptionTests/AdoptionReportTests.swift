@@ -164,7 +164,9 @@ struct AdoptionReportTests {
 
     @Test("the ring keeps a team beside its partners, and has room for 200")
     func ring() {
-        let links: [TeamNetwork.Link] = [.init(from: "a", to: "d", byteCount: 9), .init(from: "b", to: "e", byteCount: 5)]
+        let links: [TeamNetwork.Link] = [
+            .init(from: "a", to: "d", byteCount: 9), .init(from: "b", to: "e", byteCount: 5),
+        ]
         #expect(TeamNetwork(links, teams: ["a", "b", "c", "d", "e"]).ring == ["d", "a", "e", "b", "c"])
         let star = (1...300).map { TeamNetwork.Link(from: "hub", to: "team\($0)", byteCount: Int64($0)) }
         #expect(Set(TeamNetwork(star, teams: []).ring) == Set(["hub"] + (102...300).map { "team\($0)" }))

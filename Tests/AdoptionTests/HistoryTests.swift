@@ -60,7 +60,9 @@ struct HistoryTests {
     func course(dayCount: Int, value: Int, state: GoalProgress.State) throws {
         var retailer = try Retailer()
         let due = Retailer.today.advanced(by: 100)
-        let goal = try retailer.decide { try $0.setGoal(for: .links, target: 13, due: due, purpose: "", from: 3, by: $1) }
+        let goal = try retailer.decide {
+            try $0.setGoal(for: .links, target: 13, due: due, purpose: "", from: 3, by: $1)
+        }
         #expect(GoalProgress(goal, at: Int64(value), on: Retailer.today.advanced(by: dayCount)).state == state)
     }
 

@@ -17,12 +17,11 @@ extension StoredRows {
     ) throws -> AdoptionFacts {
         let since = round.usage.days.lowerBound.start.rawValue
         var facts = AdoptionFacts(round.usage, reportedAt: round.reportedAt ?? now, now: now)
-        facts.teams = try page(Tenant.self, atMost: .max).map { tenant in
-            var team = AdoptionFacts.Team(tenant.name, createdAt: tenant.createdAt)
-            (team.hasContact, team.hasCostCentre) = (!tenant.contact.isEmpty, !tenant.costCentre.isEmpty)
-            team.hasQuota = tenant.quota != nil
-            return team
+        let posts = try latest(Post.self, by: "createdAt", where: .number("createdAt", from: since)).filter(isPublic)
+        facts.questions = posts.filter { $0.type == .question }.map {
+            .init($0.id, title: $0.title, hasReply: $0.replyCount > 0, hasAcceptedAnswer: $0.accepted != nil)
         }
+        facts.teams = try teamFacts(authors: Set(posts.map(\.author)))
         facts.topics = try topicFacts(settings)
         let products = try page(Product.self, atMost: .max).filter { $0.state != .retired }
         facts.products = try products.map { product in
@@ -38,6 +37,19 @@ extension StoredRows {
         facts.leadTimeIDs = Set(try rows.ids(LeadTime.kind))
         facts.months = try page(AdoptionMonth.self, atMost: .max)
         return facts
+    }
+
+    private func teamFacts(authors: Set<String>) throws -> [AdoptionFacts.Team] {
+        let posting = Set(try authors.flatMap { try all(Member.self, where: "account", is: $0) }.map(\.tenant))
+        let made = RowCondition.member("pattern", among: try patterns().map(\.name))
+        let patterned = Set(try latest(ClientApplication.self, by: "createdAt", where: made).map(\.tenant))
+        return try page(Tenant.self, atMost: .max).map { tenant in
+            var team = AdoptionFacts.Team(tenant.name, createdAt: tenant.createdAt)
+            (team.hasContact, team.hasCostCentre) = (!tenant.contact.isEmpty, !tenant.costCentre.isEmpty)
+            team.hasQuota = tenant.quota != nil
+            (team.hasPosted, team.hasUsedPattern) = (posting.contains(tenant.name), patterned.contains(tenant.name))
+            return team
+        }
     }
 
     private func topicFacts(

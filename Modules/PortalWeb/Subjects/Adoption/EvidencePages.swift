@@ -93,7 +93,7 @@ extension PortalPages {
             case .topic: .topic(evidence.name)
             case .product: .product(evidence.name)
             case .useCase: .useCase(evidence.name)
-            case .post: PagePath("posts", evidence.name)
+            case .post: .post(evidence.name)
             case .goal: .figure(evidence.name)
             case .pillar: nil
             }

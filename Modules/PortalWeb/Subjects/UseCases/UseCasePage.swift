@@ -30,7 +30,7 @@ extension PortalPages {
             declared.stage.isRunning && !useCase.hasTraffic ? silence : nil,
             useCase.tiles(in: currency, showingCost: seesCosts),
             Stack([useCase.applicationPanel(in: currency, showingCost: seesCosts), products], as: .two),
-            seesCosts ? topics(of: useCase) : nil,
+            seesCosts ? topics(of: useCase) : nil, try await discussion(about: .useCase, declared.name, visit),
         ]
         return .page(PageView(head, at: .useCases, parts))
     }
