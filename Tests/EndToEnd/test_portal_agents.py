@@ -101,8 +101,8 @@ def test_clients_of_both_eras_list_and_call_the_tools(company, mode, version):
 
     spoken, tools, me = with_client(company.shop.account, use, mode)
     assert spoken == version and me.structured_content["email"] == company.shop.account.email
-    assert 10 <= len(tools) <= 15
-    assert [tool.name for tool in tools if not tool.annotations.read_only_hint] == ["request_access"]
+    assert 10 <= len(tools) <= 20
+    assert [tool.name for tool in tools if not tool.annotations.read_only_hint] == ["request_access", "request_product_access"]
     assert all(len(tool.description) > 60 for tool in tools)
 
 
@@ -116,6 +116,23 @@ def test_an_agent_finds_a_topic_and_asks_for_access(company):
     asked = ask(team.account, "request_access", topic=found["name"], application=application, operation="read", purpose="Fraud")
     assert company.shop.get(f"requests/{asked['request']}")["purpose"] == "Fraud"
     assert any(company.topic in notice["text"] for notice in ask(company.shop.account, "list_notices")["items"])
+
+
+def test_an_agent_finds_a_product_and_asks_for_all_of_it(company):
+    shop, team = company.shop, Team(company.portal, "agents")
+    topic = shop.topic("returns", description="Parcels that came back")
+    schema = {"type": "record", "name": "Return", "fields": [{"name": "parcel", "type": "long", "doc": "Its number"}]}
+    answered(shop.account.post(f"topics/{topic}/schemas/value/versions", {"schema": json.dumps(schema)}), 201)
+    wish = {"name": "logistics", "description": "Boomerangs", "topics": [topic]}
+    product = answered(shop.account.post(f"tenants/{shop.name}/products", wish), 201)["name"]
+    assert ask(team.account, "search", q="boomerangs")["items"] == []
+    assert refusal(team.account, "get_contract", product=product)["status"] == 404
+    answered(shop.account.post(f"products/{product}/publish"))
+    assert [one["name"] for one in until(lambda: ask(team.account, "search", q="boomerangs")["items"])] == [product]
+    assert not ask(team.account, "describe_product", product=product)["factors"]["measurable"]["holds"]
+    assert "description: Its number" in ask(team.account, "get_contract", product=product)["contract"]
+    asked = ask(team.account, "request_product_access", product=product, application=team.application("bot").name, purpose="Fraud")
+    assert shop.get(f"requests/{asked['request']}")["product"] == product
 
 
 def test_an_agent_looks_into_a_pipeline(company):

@@ -17,6 +17,10 @@ extension AgentTool {
                 "Tells whose token you use, and the teams and roles of that person. Call it to learn the names of "
                     + "the user's teams, or why another tool was refused."),
             tool(
+                "search", "GET search",
+                "Searches data products, topics, schema fields, use cases, patterns and posts at once. Call it first "
+                    + "to find data, or to learn how others have solved a problem. Prefer a product to a bare topic."),
+            tool(
                 "describe_product", "GET products/{product}",
                 "Tells a data product's owner, state and topics, and its seven factors with what each one lacks. Call "
                     + "it to judge whether data can be relied on."),
