@@ -88,6 +88,7 @@ class World:
             assert self.admin.call("PUT", member, {"role": role}).status_code == 204
         self.foreign_topic = self._topic(self.third, self.foreign)
         self.foreign_application = new_key(self.third, self.foreign)["name"]
+        self.foreign_product = self._product(self.third, self.foreign)
         # So that nobody can delete the tenant.
         self._topic(self.admin, self.tenant)
         self.known = {}
@@ -109,6 +110,34 @@ class World:
         assert answer.status_code == 201, answer.text
         return answer.json()["name"]
 
+    def _product(self, account, tenant):
+        """A published one, since others do not learn of a draft."""
+        assert self.portal.administrator.call("PUT", "product-gate", {"factors": []}).ok
+        wish = {"name": f"p{next(numbers)}", "topics": [self._topic(account, tenant)]}
+        name = account.post(f"tenants/{tenant}/products", wish).json()["name"]
+        assert account.post(f"products/{name}/publish").ok
+        return name
+
+    def _post(self, path, actor):
+        """With a reply. Only their author may change them."""
+        author = self.admin if actor in ("anonymous", "read-only token") else self.actors[actor]
+        kind = "event" if path == "/posts/{post}" else "question"
+        post = author.post("posts", {"kind": kind, "title": "Why", "body": "So"}).json()["id"]
+        self.reply = author.post(f"posts/{post}/replies", {"body": "Because"}).json()["id"]
+        return post
+
+    def _pattern(self):
+        declaration = {"title": "x", "summary": "x", "applications": [{"name": "{{name}}"}]}
+        files = {"pattern.json": json.dumps(declaration), "pattern.md": "x", "README.md": "x"}
+        assert self.portal.administrator.call("PUT", "patterns/example", {"files": files}).ok
+        return "example"
+
+    def _made(self, path, **body):
+        """The name of a new thing of the tenant."""
+        answer = self.admin.post(f"tenants/{self.tenant}/{path}", {"name": f"n{next(numbers)}"} | body)
+        assert answer.status_code == 201, answer.text
+        return answer.json()["name"]
+
     def _group(self):
         """Setting its offsets makes a group. The first one of a cluster has to wait for its coordinator."""
         group, topic = f"{self.tenant}.g{next(numbers)}", self._topic(self.admin, self.tenant)
@@ -127,8 +156,12 @@ class World:
 
     def thing(self, name, path, actor):
         """What a path names, with all that it needs."""
-        if name == "topic" and path.endswith("/access"):
-            return self.foreign_topic
+        if path.endswith("/access") and name in ("topic", "product"):
+            return self.foreign_topic if name == "topic" else self.foreign_product
+        if path.startswith("/me/follows/"):
+            return {"kind": "topic", "name": self.foreign_topic}[name]
+        if name in ("post", "reply"):
+            return self._post(path, actor) if name == "post" else self.reply
         if name in ("part", "version"):
             # The topic gets a schema, so that there is a version to read.
             topic = self.thing("topic", path, actor)
@@ -165,6 +198,12 @@ class World:
             "application": lambda: new_key(self.admin, self.tenant)["name"],
             "topic": lambda: self._topic(self.admin, self.tenant),
             "group": self._group,
+            "product": lambda: self._product(self.admin, self.tenant),
+            "name": lambda: self._made("use-cases"),
+            "pattern": self._pattern,
+            "project": lambda: self._made(f"patterns/{self._pattern()}"),
+            "figure": lambda: "links",
+            "check": lambda: "owned-topics",
             "request": lambda: self._request(path, actor),
             "webhook": lambda: self.admin.post(f"tenants/{self.tenant}/webhooks", {"url": self.hook}).json()["id"],
         }[name]
@@ -190,6 +229,17 @@ def body_of(document, operation, world):
         body["url"] = world.hook
     if "application" in body:
         body["application"] = world.thing("application", "", "admin")
+    if "applications" in body:
+        body["applications"] = [world.thing("application", "", "admin")]
+    if reference.endswith(("NewProduct", "ProductChange")):
+        body = {name: body[name] for name in ("name", "description") if name in body}
+        body["topics"] = [world.thing("topic", "", "admin")]
+    if reference.endswith("Deprecation"):
+        body = {"until": "2099-12-31"}
+    if "about" in body:
+        body["about"] = {"kind": "topic", "name": world.foreign_topic}
+    if "reply" in body:
+        body["reply"] = world.reply
     if "tenant" in body:
         body["tenant"] = world.tenant
     if "name" in body:
