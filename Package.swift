@@ -362,6 +362,7 @@ let unitTests: [Target] = [
     tests("ShareGroups", ["Primitives", "ShareGroups"], exclude: ["Scenarios"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
+    tests("DataContracts", ["Text", "Tenancy", "SchemaRegistry", "DataContracts"]),
     tests("RecordSearch", ["Primitives", "Text", "RecordBatch", "SchemaRegistry", "RecordSearch"]),
     tests(
         "Transport",
