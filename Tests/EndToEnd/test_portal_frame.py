@@ -23,8 +23,9 @@ GIVEN_UP = re.compile(
     r"(?<![.{])\b(events?|messages?|tenants?|(your|which|other|each) programs?|groups? of readers|readers side by side)\b(?!\.\w)",
     re.IGNORECASE)
 ORDER = {"type": "object", "required": ["order"], "properties": {
-    "order": {"type": "integer", "description": "The order’s number"}, "amount": {"type": "number"},
-    "customer": {"type": "object", "properties": {"email": {"type": "string"}, "postcode": {"type": "string"}}}}}
+    "order": {"type": "integer", "description": "The order’s number"}, "amount": {"type": "number", "description": "In euros"},
+    "customer": {"type": "object", "description": "Who has paid", "properties": {
+        "email": {"type": "string", "description": "For the invoice"}, "postcode": {"type": "string", "description": "For the parcel"}}}}}
 PLAN = {"name": "basic", "rates": [
     {"meter": meter, "tiers": [{"from": 0, "price": price}]} for meter, price in (("bytesIn", "90000"), ("bytesOut", "50000"))]}
 
@@ -55,7 +56,23 @@ class Company:
         self.reader.read(self.orders, 100, "tracking")
         writer.read(self.orders, 100, "invoices")
         assert not writer.write(self.orders, orders(range(4800, 4830)))
+        self.share()
         until(lambda: any(user["groups"] for user in shop.get(f"topics/{self.orders}/lineage")["consumers"]))
+
+    def share(self):
+        """A published product, a use case that reads it, and an answered question about it."""
+        shop, parcels = self.shop, self.parcels
+        product = answered(shop.account.post(f"tenants/{shop.name}/products", {
+            "name": "sales", "description": "What was sold, and to whom.", "domain": "Sales", "topics": [self.orders]}), 201)["name"]
+        answered(shop.account.post(f"products/{product}/publish"))
+        answered(parcels.account.post(f"tenants/{parcels.name}/use-cases", {
+            "name": "tracking", "description": "Customers see where their parcel is.", "stage": "production",
+            "value": {"kind": "save", "amountPerYear": 120_000}, "applications": [self.reader.name]}), 201)
+        question = answered(shop.account.post("posts", {
+            "kind": "question", "title": "Who needs the postcode?", "body": "We would like to drop `customer.postcode`.",
+            "about": {"kind": "product", "name": product}}), 201)["id"]
+        reply = answered(parcels.account.post(f"posts/{question}/replies", {"body": "We plan **tours** by it."}), 201)["id"]
+        answered(shop.account.post(f"posts/{question}/accept", {"reply": reply}))
 
 
 @pytest.fixture(scope="module")
@@ -87,12 +104,13 @@ def visit(browser, company, account, path):
 
 def route(path):
     """The path without its query, and with a star for each step that is a name or a number."""
+    path = re.sub(r"^(/posts|/patterns)/(?!new\b)[^/]+", r"\1/*", re.sub(r"/replies/[^/]+", "/replies/*", path))
     return re.sub(r"/[^/]*[\d.@%][^/]*|(?<=^/requests)/[^/]+", "/*", re.split("[?#]", path)[0])
 
 
 def crawl(pages):
     """The HTML of the first page of each route that links lead to, by its address."""
-    found, routes, waiting = {}, set(), [("/", "the sign-in")]
+    found, routes, waiting = {}, set(), [("/", "the sign-in"), ("/search?q=s", "the header")]
     for path, origin in waiting:
         if route(path) in routes:
             continue
@@ -116,7 +134,7 @@ def site(company):
             if (look := (route(path), *re.findall("<h2>([^<]*)", text))) not in seen:
                 seen.add(look)
                 site[person, route(path)] = text
-    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/admin", "/help"} <= {path for _, path in site}
+    assert {"/topics/*", "/groups/*", "/teams/*/costs", "/admin", "/help", "/products/*", "/posts/*"} <= {path for _, path in site}
     return site
 
 
@@ -129,6 +147,8 @@ def words_given_up(markup):
 def test_one_word_stands_for_one_thing(site):
     # The help and the audit log quote the names that the API has.
     texts = {path + " " + person: text for (person, path), text in site.items() if path not in ("/help", "/admin/audit")}
+    # In the community an event is a meeting.
+    texts = {name: re.sub(r"\bEvents?\b", "", text) if name.startswith(("/community", "/posts")) else text for name, text in texts.items()}
     texts |= {file.name: file.read_text() for file in TEMPLATES.rglob("Templates/*.mustache")}
     assert words_given_up("<p>Send an <b>event</b></p><pre>message</pre>") == ["Send an event"]
     found = [f"{name}: {words}" for name, text in texts.items() for words in words_given_up(text)]

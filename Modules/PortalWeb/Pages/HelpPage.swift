@@ -34,7 +34,8 @@ extension PortalPages {
     private static var errands: Panel {
         let errands: [(String, String, PagePath)] = [
             ("Write a first record", "Name a team, a topic and an application, and run the sample.", .start),
-            ("Find data", "Search the topics by name, description or field, and ask for access.", .topics),
+            ("Find data", "Search products, topics and fields, and ask for access.", .search),
+            ("Ask a question", "Post it about a product or topic, and its owners are told.", .community),
             ("Find a record", "Open its topic, and search the tab Records by key, text or time.", .topics),
             ("See why a consumer is behind", "Its consumer group shows the lag and the likely cause.", .groups),
             ("Replay from yesterday", "Stop the consumers, and move the offsets of their group.", .groups),
