@@ -47,6 +47,12 @@ public struct TopicSearch: Sendable {
 
     public init(_ text: String) { words = Array(Self.words(of: text).prefix(Self.wordCountMax)) }
 
+    /// Whether there are words, and each begins a word of `text`.
+    public func matches(_ text: String) -> Bool {
+        let found = Self.words(of: text)
+        return !words.isEmpty && words.allSatisfy { word in found.contains { $0.hasPrefix(word) } }
+    }
+
     /// The classification whose tag `word` is a part of. "data" stands for one only beside "personal".
     public func classification(namedBy word: String) -> OwnedTopic.Classification? {
         OwnedTopic.Classification.allCases.first {

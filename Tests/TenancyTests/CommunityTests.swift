@@ -40,7 +40,9 @@ struct CommunityTests {
         }
 
         mutating func post(_ kind: Post.Kind = .question, about thing: Reference? = nil, by person: Person) throws {
-            try act(as: person) { try $0.createPost(id: "p", kind, PostEdit(title: "Why", body: "So"), about: thing, by: $1) }
+            try act(as: person) {
+                try $0.createPost(id: "p", kind, PostEdit(title: "Why", body: "So"), about: thing, by: $1)
+            }
         }
 
         mutating func reply(_ id: String, by person: Person) throws {

@@ -15,6 +15,7 @@ COPY Package.swift ./
 # Apart from the sources, so that a change of these does not fetch the packages again.
 RUN swift package resolve
 COPY Modules Modules
+COPY Patterns Patterns
 COPY Apps Apps
 COPY Tools Tools
 COPY Tests Tests

@@ -71,8 +71,8 @@ extension SelfService {
         if let body { try check(body: body) }
     }
 
+    /// A decision sees only rows, and the built-in patterns have none.
     func checkPattern(_ reference: Reference) async throws {
-        guard reference.kind == .pattern else { return }
-        throw TenancyRefusal.notFound("pattern", name: reference.name)
+        if reference.kind == .pattern { _ = try await pattern(reference.name) }
     }
 }

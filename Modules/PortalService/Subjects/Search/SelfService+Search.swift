@@ -60,6 +60,8 @@ extension StoredRows {
             SearchHit(.useCase, $0.name, text: $0.description, label: $0.stage.rawValue)
         }
 
+        let patterns = source(.pattern, Pattern.self, containing: text) { $0.hit }
+
         let listed = try listsPosts(for: account)
         let posts = source(.post, Post.self, containing: text, where: listed) {
             try hit(of: $0, showing: $0.body, for: account)
@@ -67,7 +69,21 @@ extension StoredRows {
         let replies = source(.post, PostReply.self, containing: text) { reply in
             try find(Post.self, reply.post).flatMap { try hit(of: $0, showing: reply.body, for: account) }
         }
-        return [products, topics, fields, useCases, posts, replies]
+        return [products, topics, fields, useCases, patterns, builtInPatterns(TopicSearch(text)), posts, replies]
+    }
+
+    /// They are no rows, and few enough to look at each.
+    private func builtInPatterns(_ search: TopicSearch) -> SearchSource {
+        SearchSource(kind: .pattern) { match, _ in
+            guard match != .name else { return [] }
+            return BuiltInPatterns.all.map(\.pattern).filter { pattern in
+                let others = match == .text ? [pattern.name, pattern.summary] + pattern.tags : []
+                return search.matches(([pattern.title] + others).joined(separator: " "))
+            }.map(\.name)
+        } hit: { name in
+            // An administrator may have replaced it.
+            try find(Pattern.self, name) == nil ? BuiltInPatterns.named(name)?.pattern.hit : nil
+        }
     }
 
     private func hit(of post: Post, showing text: String, for account: Account) throws -> SearchHit? {
@@ -75,4 +91,8 @@ extension StoredRows {
         let label = post.state == .answered ? "answered question" : post.type.rawValue
         return SearchHit(.post, post.id, title: post.title, text: text, label: label)
     }
+}
+
+extension Pattern {
+    fileprivate var hit: SearchHit { SearchHit(.pattern, name, title: title, text: summary) }
 }

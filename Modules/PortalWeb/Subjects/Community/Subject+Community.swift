@@ -32,7 +32,7 @@ extension PagePath {
             switch thing.kind {
             case .product: .product(thing.name)
             case .topic: .topic(thing.name)
-            case .pattern: PagePath("patterns", thing.name)
+            case .pattern: .pattern(thing.name)
             case .useCase: .useCase(thing.name)
             case .post: .post(thing.name)
             }

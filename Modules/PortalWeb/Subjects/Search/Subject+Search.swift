@@ -4,8 +4,11 @@ internal import Markdown
 internal import Tenancy
 
 extension Subject {
-    /// One search over all that a person may see. Each subject says which members of its rows are searched.
-    static let search = Subject(routes: \.searchRoutes, pages: \.searchPages)
+    /// One search over all that a person may see. The other subjects say which members of their rows it reads.
+    static let search = Subject(
+        routes: \.searchRoutes,
+        pages: \.searchPages,
+        searchedMembers: [Pattern.kind: ["title", "name", "summary", "tags"]])
 }
 
 extension PagePath {
@@ -18,7 +21,7 @@ extension PagePath {
             case .topic: .topic(hit.name)
             case .field: TopicTab.schema.path(of: hit.name)
             case .useCase: .useCase(hit.name)
-            case .pattern: PagePath("patterns", hit.name)
+            case .pattern: .pattern(hit.name)
             case .post: .post(hit.name)
             }
         self = page.with("environment", hit.environment == defaultEnvironment ? nil : hit.environment)
