@@ -52,6 +52,7 @@ let sampleRecords: [(name: String, record: MetadataRecord)] = [
     ),
     ("tenant-quota-set", .clientQuotaChanged(QuotaEntity(tenant: "pay"), .storageBytes, limit: 1_048_576)),
     ("config-set-client-metrics", .configSet(.clientMetrics("all"), name: "interval.ms", value: "60000")),
+    ("config-set-group", .configSet(.group("jobs"), name: "share.delivery.count.limit", value: "3")),
     (
         "broker-registered",
         .brokerRegistered(

@@ -32,6 +32,14 @@ private struct SettingsPage {
         |---|---|---|---|
         \(SettingsTable.topic.definitions.filter { $0.effect == .active }.map(topicRow).joined(separator: "\n"))
 
+        ## Settings of groups
+
+        See [groups.md](../applications/groups.md#settings). A number must lie within the broker's `min` and `max` for it.
+
+        | name | default | allowed | meaning |
+        |---|---|---|---|
+        \(SettingsTable.group.definitions.filter { $0.effect == .active }.map(topicRow).joined(separator: "\n"))
+
         ## Settings of subscriptions to metrics of clients
 
         See [client-metrics.md](client-metrics.md).
@@ -44,7 +52,7 @@ private struct SettingsPage {
 
         Clients and tools of Kafka send these. They are checked, stored and shown, and nothing reads them.
 
-        \([unused(SettingsTable.broker, "Broker"), unused(SettingsTable.topic, "Topic")].compactMap(\.self).joined(separator: " "))
+        \([unused(SettingsTable.broker, "Broker"), unused(SettingsTable.topic, "Topic"), unused(SettingsTable.group, "Group")].compactMap(\.self).joined(separator: " "))
 
         """
     }

@@ -43,6 +43,7 @@ struct SettingsTableTests {
     func kafkaTopicSettings() {
         let names = """
             cleanup.policy compression.gzip.level compression.lz4.level compression.type compression.zstd.level
+            errors.deadletterqueue.group.enable
             delete.retention.ms file.delete.delay.ms flush.messages flush.ms follower.replication.throttled.replicas
             index.interval.bytes leader.replication.throttled.replicas local.retention.bytes local.retention.ms
             max.compaction.lag.ms max.message.bytes message.timestamp.after.max.ms message.timestamp.before.max.ms

@@ -42,6 +42,23 @@ import Testing
         #expect(Self.reading(at: 0, [(4, 5)]).cause == .behind)
     }
 
+    @Test("moving partitions are the cause only once records wait long, since the other members read on")
+    func reconciling() {
+        #expect(Self.reading(at: 0, [(4, 5)], state: "Reconciling", age: 3).cause == .upToDate)
+        #expect(Self.reading(at: 0, [(4, 5)], state: "Reconciling").cause == .rebalancing)
+    }
+
+    @Test("a share group has no hot partition, and more consumers help it")
+    func share() {
+        var group = Self.watched(for: 60) { Self.reading(at: $0, [($0, 1_000 + 10 * $0), ($0, $0)]) }
+        #expect(group.cause == .hotPartition(topic: "orders", partition: 0))
+        (group.kind, group.settings) = (.share, ["errors.deadletterqueue.topic.name": "pay.dead"])
+        #expect(group.cause.label == "too slow")
+        #expect(group.explanation.contains("more of them than partitions"))
+        #expect(group.deadLetterTopic == "pay.dead")
+        #expect(group.limited(to: ["orders"]).deadLetterTopic == nil)
+    }
+
     @Test("a group without commits, or with a partition without a leader, is not called up to date")
     func unknown() {
         #expect(Self.reading(at: 0, [(nil, 5)]).cause == .unknown)

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Settings
+import Testing
+
+@Suite("settings of the consumer protocol and of share groups")
+struct GroupSettingTests {
+    @Test(
+        "a share group starts at either end, or at an age",
+        arguments: [
+            ("earliest", .earliest), ("Latest", .latest), ("by_duration:PT2H", .byDuration(milliseconds: 7_200_000)),
+            ("by_duration:P1DT1M0.5S", .byDuration(milliseconds: 86_460_500)),
+            ("by_duration:90s", .byDuration(milliseconds: 90_000)),
+        ] as [(String, ShareOffsetReset)])
+    func offsetReset(text: String, expected: ShareOffsetReset) {
+        #expect(ShareOffsetReset.read(text) == expected)
+    }
+
+    @Test(
+        "an age that is negative, incomplete, out of order or too large is refused",
+        arguments: ["", "P", "PT", "P1DT", "-PT1H", "PT-1H", "P1M", "PT1S1H", "PT1.5H", "P99999999999999999999D"])
+    func badAge(text: String) {
+        #expect(ShareOffsetReset.read("by_duration:\(text)") == nil)
+    }
+
+    @Test("a broker does not start with heartbeats that are rarer than its sessions are long")
+    func heartbeats() throws {
+        #expect(throws: SettingError.self) {
+            try BrokerSettings(SettingLayers(flags: ["group.share.session.timeout.ms": "5s"]))
+        }
+        _ = try BrokerSettings(SettingLayers(flags: ["group.share.session.timeout.ms": "6s"]))
+    }
+
+    @Test("the migration policy is read in any case, as Kafka's manual spells it in capitals")
+    func policy() throws {
+        let settings = try BrokerSettings(SettingLayers(file: ["group.consumer.migration.policy": "UPGRADE"]))
+        #expect(settings[.consumerGroupMigrationPolicy] == .upgrade)
+    }
+}
