@@ -5,6 +5,7 @@ internal import Groups
 internal import Metadata
 internal import Primitives
 internal import Shard
+internal import ShareGroups
 internal import WireProtocol
 
 /// A partition that a group reads, with the group's committed offset and the broker that leads the partition.
@@ -17,7 +18,9 @@ struct GroupPosition: Sendable {
     /// Broker that leads the partition.
     let leader: NodeID
     /// Nil where the group has committed nothing.
-    let committed: Offset?
+    let progress: GroupProgress?
+
+    var committed: Offset? { progress?.offset }
 
     /// Where the search for the first unread record starts.
     var place: RecordPlace { RecordPlace(partition: partition, offset: committed ?? Offset(-1)) }
@@ -49,6 +52,7 @@ struct LagReport: Sendable {
             return uncommitted.append((position, bounds.recordCount))
         }
         let lag = bounds.lag(after: committed, unread)
+            .withoutFinished(in: position.progress?.share, below: bounds.highWatermark)
         lags.append((position, lag))
         if lag.time == .unknown { leftOutTimeCount += 1 }
         // Do not cache a record of an open transaction, which may still be aborted.
@@ -254,19 +258,25 @@ extension BrokerShard {
                 found.leftOutGroupCount += 1
                 continue
             }
-            let committed = Dictionary(
-                uniqueKeysWithValues: coordinatorDriver.coordinator.committedOffsets(of: group) ?? [])
             let facts = GroupFacts(coordinatorDriver.coordinator.description(of: group))
-            let read = facts.partitions(committed: committed, in: image)
+            let progress =
+                facts.type == .share
+                ? GroupProgress.all(shares: shares(of: group), in: image)
+                : GroupProgress.all(committed: coordinatorDriver.coordinator.committedOffsets(of: group) ?? [], in: image)
+            let read = facts.partitions(progress: progress, in: image)
             found.add(read.compactMap { position(of: $0, group: group) }, room)
         }
         return found
+    }
+
+    private func shares(of group: GroupID) -> [PartitionID: ShareState] {
+        Dictionary(uniqueKeysWithValues: queues.progress(of: ShareGroupID(group.rawValue)).map { ($0.partition, $0.state) })
     }
 
     private func position(of read: GroupPartition, group: GroupID) -> GroupPosition? {
         guard let id = resolve(read.partition.topic, read.partition.partition.rawValue).id else { return nil }
         return GroupPosition(
             group: group.rawValue, topic: read.partition.topic, partition: id, owner: shard(of: id),
-            leader: image.partition(id)?.leader ?? .none, committed: read.committed?.offset)
+            leader: image.partition(id)?.leader ?? .none, progress: read.progress)
     }
 }

@@ -3,6 +3,7 @@
 internal import Groups
 internal import Metadata
 internal import Primitives
+internal import ShareGroups
 
 /// How far a group is behind in one partition. The command line tool, the metrics and the doctor all use this.
 /// - SeeAlso: docs/operations/metrics.md, "Lag"
@@ -27,6 +28,12 @@ struct Lag: Sendable, Equatable {
     /// The number of offsets from the first unread record to the high watermark.
     let recordCount: Int64
     let time: Time
+
+    /// The lag of a share group, given that of a consumer at its start offset. Finished records do not count.
+    func withoutFinished(in share: ShareState?, below highWatermark: Offset) -> Lag {
+        guard let share else { return self }
+        return Lag(recordCount: min(recordCount, share.lag(below: highWatermark)), time: time)
+    }
 }
 
 /// The result of searching the log for the first record at or after a committed offset.
@@ -59,30 +66,55 @@ extension PartitionAnswer {
     }
 }
 
+/// How far a group has come in one partition.
+struct GroupProgress: Sendable {
+    /// The committed offset, or a share group's start offset.
+    let offset: Offset
+    var share: ShareState?
+
+    /// Leaves out offsets that were committed for an earlier topic of the same name.
+    static func all(
+        committed: [(TopicPartition, CommittedOffset)], in image: MetadataImage
+    ) -> [TopicPartition: GroupProgress] {
+        var all: [TopicPartition: GroupProgress] = [:]
+        for (partition, commit) in committed {
+            let id = image.topic(named: partition.topic)?.id ?? commit.topicID
+            if commit.topicID == .zero || commit.topicID == id { all[partition] = GroupProgress(offset: commit.offset) }
+        }
+        return all
+    }
+
+    static func all(shares: [PartitionID: ShareState], in image: MetadataImage) -> [TopicPartition: GroupProgress] {
+        var all: [TopicPartition: GroupProgress] = [:]
+        for (id, share) in shares {
+            guard let topic = image.topic(id.topic)?.name else { continue }
+            all[TopicPartition(topic: topic, partition: id.index)] = GroupProgress(offset: share.startOffset, share: share)
+        }
+        return all
+    }
+}
+
 /// A partition that a group reads.
 struct GroupPartition: Sendable {
     let partition: TopicPartition
-    let committed: CommittedOffset?
+    let progress: GroupProgress?
+    /// In a share group, one of the members that read it.
     let member: MemberMetadata?
 }
 
 extension GroupFacts {
-    /// All partitions of the topics that the group has committed offsets for or that its members are assigned, sorted.
-    func partitions(committed: [TopicPartition: CommittedOffset], in image: MetadataImage) -> [GroupPartition] {
-        let committed = committed.filter { partition, offset in
-            // Ignore offsets committed for an earlier topic of the same name.
-            offset.topicID == .zero || image.topic(named: partition.topic).map { $0.id == offset.topicID } ?? true
-        }
+    /// All partitions of the topics that the group has made progress in or that its members are assigned, sorted.
+    func partitions(progress: [TopicPartition: GroupProgress], in image: MetadataImage) -> [GroupPartition] {
         var owners: [TopicPartition: MemberMetadata] = [:]
         for member in members {
             for (topic, partitions) in member.partitions(protocolType: protocolType) {
                 for index in partitions { owners[TopicPartition(topic: topic, partition: index)] = member }
             }
         }
-        let known = Set(owners.keys).union(committed.keys)
+        let known = Set(owners.keys).union(progress.keys)
         let topics = Set(known.map(\.topic)).compactMap { image.topic(named: $0) }
         return known.union(topics.flatMap(\.places)).sorted().map {
-            GroupPartition(partition: $0, committed: committed[$0], member: owners[$0])
+            GroupPartition(partition: $0, progress: progress[$0], member: owners[$0])
         }
     }
 }

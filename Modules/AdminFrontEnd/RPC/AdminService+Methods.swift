@@ -108,8 +108,13 @@ extension AdminService {
             if !access.allows(.cluster(.describe)) { access.keepDescribable(&response.groups, .group, \.groupID) }
             return response
         }
-        methods.on(Admin.groupDescribe, .each(.describe, .group, \.groupIDs)) { [self] request, _ in
-            try await groupDescribe(request)
+        methods.on(Admin.groupDescribe, .each(.describe, .group, \.groupIDs)) { [self] request, access in
+            var response = try await groupDescribe(request)
+            for (place, group) in response.groups.enumerated()
+            where !group.configs.isEmpty && !access.allows(AccessNeed(.describeConfigs, .group, group.groupID)) {
+                response.groups[place].configs = []
+            }
+            return response
         }
         methods.on(Admin.groupLag, .each(.describe, .group, \.groupIDs)) { [self] request, access in
             var response = try await groupLag(request)

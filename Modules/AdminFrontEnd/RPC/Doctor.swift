@@ -30,6 +30,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case strayFolders = "stray-folders"
     /// Checks all groups, not only idle ones. The name is kept because users alert on it.
     case groupLag = "idle-group-lag"
+    case deadLetterTopics = "dead-letter-topics"
     case clock = "clock"
     case settingsWithoutEffect = "settings-without-effect"
     case unknownVariables = "unknown-variables"
@@ -52,7 +53,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     var isOfCluster: Bool {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
-            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins:
+            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins, .deadLetterTopics:
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
@@ -81,7 +82,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             true
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
-            .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins:
+            .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins, .deadLetterTopics:
             false
         }
     }
@@ -129,6 +130,7 @@ struct Doctor {
         case .diskMechanism: diskMechanism()
         case .strayFolders: strayFolders()
         case .groupLag: groupLag()
+        case .deadLetterTopics: deadLetterTopics()
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()
@@ -229,6 +231,23 @@ extension Doctor {
                     + " \(worst.topic) is \(duration(worst.age)) old, and retention.ms is \(duration(worst.retention)).",
                 "Start its consumers or add some, lengthen retention.ms, or delete the group if nobody needs it.",
                 command: "myelin group lag \(group)")
+        }
+    }
+
+    /// Finds share groups that cannot write their dead letters.
+    private func deadLetterTopics() -> [Admin.Finding] {
+        let (image, configs) = (facts.view.image, facts.view.configs)
+        let setting = "\(TopicKey<Bool>.takesDeadLetters.name)=true"
+        return image.configuredGroups().compactMap { group in
+            let topic = configs[.deadLetterTopic, ofGroup: group]
+            let exists = image.topic(named: topic) != nil
+            guard !topic.isEmpty, !exists || !configs[.takesDeadLetters, of: topic] else { return nil }
+            return finding(
+                .deadLetterTopics, .warning, "group \(group)",
+                "Share group \(group) cannot write dead letters: topic \(topic) "
+                    + (exists ? "does not have \(setting)." : "does not exist."),
+                "Prepare the topic, or remove \(GroupKey<String>.deadLetterTopic.name) from the group's settings.",
+                command: "myelin topic \(exists ? "alter" : "create") \(topic) --set \(setting)")
         }
     }
 

@@ -155,6 +155,7 @@ extension DoctorCheck {
         case .diskMechanism: "The disk runs as it should."
         case .strayFolders: "Every folder belongs to a partition."
         case .groupLag: "No group is about to lose records that it has not read."
+        case .deadLetterTopics: "Every dead-letter topic of a share group takes records."
         case .clock: "No record is from the future."
         case .settingsWithoutEffect: "Every configured setting has an effect."
         case .unknownVariables: "Every variable names a setting."

@@ -3,6 +3,7 @@
 internal import AdminProtocol
 internal import ClusterControl
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 internal import Shard
 internal import WireProtocol
@@ -18,6 +19,9 @@ extension AdminService {
         // The command applies each update separately, so validate first to apply all or none.
         let validated = try await command(UpdateFeatures(updates, validateOnly: true))
         try check(validated, updates)
+        if updates.contains(where: { $0.name == Features.metadata.name && $0.level < Features.groupLevel }) {
+            try await checkNoNewGroupsRun()
+        }
         if !request.validateOnly { try check(try await command(UpdateFeatures(updates)), updates) }
         let image = await image()
         return .with { $0.features = Features.supported.map { feature($0, image) } }
@@ -30,6 +34,19 @@ extension AdminService {
                 refusal == .unknownFeature(update.name) ? .notFound : .refused, "\(update.name): \(refusal)",
                 remedy: "'myelin cluster features' shows the levels.", reason: refusal.kafkaCode.name)
         }
+    }
+
+    /// The controller does not know the groups, so the broker checks that a lower level would stop none of them.
+    private func checkNoNewGroupsRun() async throws {
+        guard await image().allowsNewGroups else { return }
+        let groups = try await groupList(.with { $0.types = ["consumer", "share"] }).groups
+        guard let running = groups.first(where: { $0.memberCount > 0 }) else { return }
+        throw RPCError(
+            .refused,
+            "\(Features.metadata.name): group '\(running.groupID)' has the type \(running.groupType) and has members, "
+                + "which needs level \(Features.groupLevel)",
+            remedy: "Move its consumers to group.protocol=classic, or stop them.",
+            reason: ErrorCode.invalidUpdateVersion.name)
     }
 
     func brokerUnregister(_ request: Admin.BrokerUnregisterRequest) async throws -> Admin.BrokerUnregisterResponse {

@@ -6,8 +6,33 @@ internal import KafkaProtocol
 internal import Primitives
 internal import WireProtocol
 
+extension GroupFacts {
+    /// Sorted by member id.
+    var shownMembers: [Admin.GroupMember] {
+        let shown =
+            modern?.members.map { Admin.GroupMember($0) }
+            ?? members.map { Admin.GroupMember($0, protocolType: protocolType) }
+        return shown.sorted { $0.memberID < $1.memberID }
+    }
+}
+
 extension Admin.GroupMember {
-    init(_ member: MemberMetadata, protocolType: String) {
+    fileprivate init(_ member: ModernDescription.Member) {
+        func shown(_ topics: [AssignedTopic]) -> [Admin.TopicPartitions] {
+            topics.sorted { $0.name < $1.name }.map { topic in
+                .with { ($0.topic, $0.partitions) = (topic.name, topic.partitions) }
+            }
+        }
+        self.init()
+        memberID = member.memberID.rawValue
+        groupInstanceID = member.instanceID?.rawValue ?? ""
+        (clientID, clientHost) = (member.clientID, member.clientHost)
+        (assignment, targetAssignment) = (shown(member.assignment), shown(member.target))
+        (epoch, isClassic) = (member.epoch.rawValue, member.isClassic)
+        (subscribedTopics, subscribedPattern) = (member.topics, member.pattern ?? "")
+    }
+
+    fileprivate init(_ member: MemberMetadata, protocolType: String) {
         self.init()
         memberID = member.memberID.rawValue
         groupInstanceID = member.instanceID?.rawValue ?? ""
@@ -23,7 +48,7 @@ extension MemberMetadata {
     /// The member's assigned partitions by topic. Clients define the format, so this is empty if the assignment is not
     /// a consumer's or cannot be decoded.
     func partitions(protocolType: String) -> [(topic: String, partitions: [PartitionIndex])] {
-        guard protocolType == "consumer", !assignment.isEmpty else { return [] }
+        guard ["consumer", "share"].contains(protocolType), !assignment.isEmpty else { return [] }
         do throws(DecodeError) {
             return try ConsumerProtocolAssignment(versioned: assignment).assignedPartitions
                 .map { (topic: $0.topic, partitions: $0.partitions.sorted().map { PartitionIndex($0) }) }

@@ -15,6 +15,9 @@ struct GroupFacts: Sendable {
     /// `.groupNotFound` for a group that is not there.
     let refusal: GroupRefusal?
     let state: GroupState
+    let type: GroupType
+    /// Nil for a classic group.
+    let modern: ModernDescription?
     let protocolType: String
     let protocolName: String
     let generation: GenerationID
@@ -24,6 +27,7 @@ struct GroupFacts: Sendable {
         group = description.group
         refusal = description.refusal
         state = description.state
+        (type, modern) = (description.type, description.modern)
         protocolType = description.protocolType
         protocolName = description.protocolName
         generation = description.generation
@@ -35,6 +39,7 @@ struct GroupFacts: Sendable {
         group = id
         refusal = .groupNotFound
         state = .dead
+        (type, modern) = (.classic, nil)
         protocolType = ""
         protocolName = ""
         generation = .none
@@ -87,6 +92,7 @@ extension AdminService {
     private func descriptionsHere(_ ids: [GroupID]) async -> [Admin.GroupDescription] {
         let descriptions = await describe(ids)
         let known = await knownGroups(ifMissingIn: descriptions)
+        let image = await image()
         return descriptions.map { group in
             .with {
                 $0.groupID = group.group.rawValue
@@ -95,13 +101,15 @@ extension AdminService {
                     return
                 }
                 $0.state = group.state.rawValue
-                $0.groupType = GroupType.classic.rawValue
+                $0.groupType = group.type.rawValue
                 $0.protocolType = group.protocolType
                 $0.protocolName = group.protocolName
                 $0.coordinatorID = identity.id
                 $0.generation = group.generation.rawValue
-                $0.members = group.members.sorted { $0.memberID < $1.memberID }.map {
-                    Admin.GroupMember($0, protocolType: group.protocolType)
+                $0.assignmentEpoch = group.modern?.assignmentEpoch.rawValue
+                $0.members = group.shownMembers
+                $0.configs = image.configEntries(of: .group($0.groupID)).map { name, value in
+                    .with { ($0.name, $0.value, $0.origin) = (name, value, .group) }
                 }
             }
         }

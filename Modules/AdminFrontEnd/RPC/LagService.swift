@@ -4,6 +4,7 @@ internal import AdminProtocol
 internal import Groups
 internal import Primitives
 internal import Shard
+internal import ShareGroups
 internal import WireProtocol
 
 extension AdminService {
@@ -58,7 +59,7 @@ extension AdminService {
         let asked = partitions.map { ofGroup in
             ofGroup.map { each in
                 let question = PartitionQuestion(
-                    topic: each.partition.topic, partition: each.partition.partition, offset: each.committed?.offset)
+                    topic: each.partition.topic, partition: each.partition.partition, offset: each.progress?.offset)
                 let place = places[question] ?? questions.count
                 if places.updateValue(place, forKey: question) == nil { questions.append(question) }
                 return (partition: each, place: place)
@@ -72,7 +73,7 @@ extension AdminService {
         return zip(groups, asked).map { group, asked in
             .with {
                 $0.groupID = group.group.rawValue
-                $0.state = group.state.rawValue
+                ($0.state, $0.groupType) = (group.state.rawValue, group.type.rawValue)
                 $0.partitions = asked.map { lag($0.partition, answers[$0.place], at: now) }
                 $0.sumUp()
             }
@@ -80,13 +81,22 @@ extension AdminService {
     }
 
     private func partitions(of groups: [GroupFacts]) async throws(RPCError) -> [[GroupPartition]] {
-        let (offsets, image) = (await committedOffsets(groups.map(\.group)), await image())
-        return try zip(groups, offsets).map { group, fetched throws(RPCError) in
-            if let refusal = fetched.refusal { throw RPCError(refusal, group: group.group.rawValue) }
-            var committed: [TopicPartition: CommittedOffset] = [:]
-            for partition in fetched.partitions { committed[partition.partition] = partition.committed }
-            return group.partitions(committed: committed, in: image)
+        let consumers = groups.filter { $0.type != .share }.map(\.group)
+        var offsets = (consumers.isEmpty ? [] : await committedOffsets(consumers)).makeIterator()
+        let image = await image()
+        var partitions: [[GroupPartition]] = []
+        for group in groups {
+            let progress: [TopicPartition: GroupProgress]
+            if group.type != .share, let fetched = offsets.next() {
+                if let refusal = fetched.refusal { throw RPCError(refusal, group: group.group.rawValue) }
+                let committed = fetched.partitions.compactMap { each in each.committed.map { (each.partition, $0) } }
+                progress = GroupProgress.all(committed: committed, in: image)
+            } else {
+                progress = try await shareProgress(of: group.group)
+            }
+            partitions.append(group.partitions(progress: progress, in: image))
         }
+        return partitions
     }
 
     private func lag(
@@ -95,7 +105,8 @@ extension AdminService {
         .with {
             $0.topic = asked.partition.topic
             $0.partition = asked.partition.partition
-            $0.committedOffset = asked.committed?.offset
+            $0.committedOffset = asked.progress?.offset
+            $0.inFlightCount = asked.progress?.share?.inFlightCount
             $0.memberID = asked.member?.memberID.rawValue ?? ""
             $0.clientID = asked.member?.clientID ?? ""
             $0.clientHost = asked.member?.clientHost ?? ""
@@ -104,8 +115,9 @@ extension AdminService {
             case .success(let found):
                 $0.logStartOffset = found.logStartOffset
                 $0.highWatermark = found.highWatermark
-                guard let committed = asked.committed?.offset else { return }
+                guard let committed = asked.progress?.offset else { return }
                 let lag = found.lag(after: committed, found.unread(after: committed))
+                    .withoutFinished(in: asked.progress?.share, below: found.highWatermark)
                 $0.recordLag = lag.recordCount
                 $0.timeLagMilliseconds = lag.time.milliseconds(at: now)
             }

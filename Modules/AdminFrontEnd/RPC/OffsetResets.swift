@@ -40,19 +40,26 @@ extension AdminService {
             return try await peers.ask(coordinator, in: image, Admin.groupOffsetReset, forwarded)
         }
         let group = GroupID(request.groupID)
-        try await checkNoMembers(group, mayBeNew: !request.selection.isEmpty)
-        let questions = try await questions(request, group)
+        let isShare = try await typeOfEmpty(group, mayBeNew: !request.selection.isEmpty) == .share
+        let previous = isShare ? try await shareProgress(of: group).mapValues(\.offset) : try await committed(by: group)
+        let questions = questions(request, from: previous, in: image)
         let answers = await newOffsets(questions)
         var response = Admin.GroupOffsetResetResponse()
         response.partitions = zip(questions, answers).map { reset($0, $1) }
         guard !request.validateOnly else { return response }
-        try await commit(&response.partitions, of: group)
+        if isShare {
+            try await setStartOffsets(response.partitions, of: group)
+        } else {
+            try await commit(&response.partitions, of: group)
+        }
         return response
     }
 
+    /// The type of a group, which must have no members.
+    ///
     /// - Parameter mayBeNew: Whether the group need not exist. A request that names partitions can set offsets before
     ///   the first member joins.
-    private func checkNoMembers(_ group: GroupID, mayBeNew: Bool) async throws(RPCError) {
+    private func typeOfEmpty(_ group: GroupID, mayBeNew: Bool) async throws(RPCError) -> GroupType? {
         let descriptions = await describe([group])
         let known = await knownGroups(ifMissingIn: descriptions)
         for description in descriptions {
@@ -61,19 +68,24 @@ extension AdminService {
             }
             if !description.members.isEmpty { throw RPCError(.groupIsNotEmpty, group: group.rawValue) }
         }
+        return descriptions.first?.type
     }
 
-    /// The partitions chosen, each once and sorted, with what is committed for them.
-    private func questions(
-        _ request: Admin.GroupOffsetResetRequest, _ group: GroupID
-    ) async throws(RPCError) -> [ResetQuestion] {
-        let (image, hasOffsets) = await ask { $1(($0.image, $0.hasOffsetsTopic)) }
+    private func committed(by group: GroupID) async throws(RPCError) -> [TopicPartition: Offset] {
+        let hasOffsets = await ask { $1($0.hasOffsetsTopic) }
         let fetched = hasOffsets ? await committedOffsets([group]) : []
         if let refusal = fetched.first?.refusal { throw RPCError(refusal, group: group.rawValue) }
         var committed: [TopicPartition: Offset] = [:]
         for partition in fetched.first?.partitions ?? [] {
             committed[partition.partition] = partition.committed?.offset
         }
+        return committed
+    }
+
+    /// The partitions chosen, each once and sorted, with the offsets that the group has in them.
+    private func questions(
+        _ request: Admin.GroupOffsetResetRequest, from committed: [TopicPartition: Offset], in image: MetadataImage
+    ) -> [ResetQuestion] {
         let chosen = request.selection.flatMap { topic in
             let all = image.topic(named: topic.topic)?.partitions.indices.map { PartitionIndex(Int32($0)) }
             // An unknown topic is answered as its partition 0.
