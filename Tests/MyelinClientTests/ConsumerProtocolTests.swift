@@ -14,7 +14,9 @@ struct ConsumerProtocolTests {
         "group.initial.rebalance.delay.ms": "0",
     ]
 
-    @Test("partitions move to a new member and back, and no record is read twice", arguments: [GroupProtocol.consumer, .classic])
+    @Test(
+        "partitions move to a new member and back, and no record is read twice",
+        arguments: [GroupProtocol.consumer, .classic])
     func moving(other: GroupProtocol) async throws {
         try await AdminNode.with(Self.timing) { node in
             _ = try await node.client.createTopic("t", partitions: 2)
@@ -35,7 +37,8 @@ struct ConsumerProtocolTests {
         func round(_ number: Int, _ members: [Consumer]) async throws {
             for index: Int32 in [0, 1] {
                 let value = SharedBytes("\(number).\(index)")
-                _ = try await producer.produce(ProducerRecord(topic: "t", partition: PartitionIndex(index), value: value))
+                _ = try await producer.produce(
+                    ProducerRecord(topic: "t", partition: PartitionIndex(index), value: value))
             }
             var counts: [Int] = []
             while read.count < 2 * number || Set(counts) != [2 / members.count] {

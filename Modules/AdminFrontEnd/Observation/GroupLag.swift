@@ -262,7 +262,8 @@ extension BrokerShard {
             let progress =
                 facts.type == .share
                 ? GroupProgress.all(shares: shares(of: group), in: image)
-                : GroupProgress.all(committed: coordinatorDriver.coordinator.committedOffsets(of: group) ?? [], in: image)
+                : GroupProgress.all(
+                    committed: coordinatorDriver.coordinator.committedOffsets(of: group) ?? [], in: image)
             let read = facts.partitions(progress: progress, in: image)
             found.add(read.compactMap { position(of: $0, group: group) }, room)
         }
@@ -270,7 +271,8 @@ extension BrokerShard {
     }
 
     private func shares(of group: GroupID) -> [PartitionID: ShareState] {
-        Dictionary(uniqueKeysWithValues: queues.progress(of: ShareGroupID(group.rawValue)).map { ($0.partition, $0.state) })
+        Dictionary(
+            uniqueKeysWithValues: queues.progress(of: ShareGroupID(group.rawValue)).map { ($0.partition, $0.state) })
     }
 
     private func position(of read: GroupPartition, group: GroupID) -> GroupPosition? {

@@ -88,7 +88,8 @@ struct GroupProgress: Sendable {
         var all: [TopicPartition: GroupProgress] = [:]
         for (id, share) in shares {
             guard let topic = image.topic(id.topic)?.name else { continue }
-            all[TopicPartition(topic: topic, partition: id.index)] = GroupProgress(offset: share.startOffset, share: share)
+            all[TopicPartition(topic: topic, partition: id.index)] = GroupProgress(
+                offset: share.startOffset, share: share)
         }
         return all
     }

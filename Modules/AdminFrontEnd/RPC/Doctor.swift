@@ -53,7 +53,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     var isOfCluster: Bool {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
-            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins, .deadLetterTopics:
+            .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins,
+            .deadLetterTopics:
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
@@ -82,7 +83,8 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             true
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
-            .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins, .deadLetterTopics:
+            .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
+            .deadLetterTopics:
             false
         }
     }
