@@ -1,6 +1,6 @@
 # Two commands are for everyone: `make run` and `make test`. The others are for people who change the code.
 
-.PHONY: run demo cluster test unit check check-sanitizers torture oracles patterns bench docs package clean help
+.PHONY: run demo cluster test unit check check-sanitizers torture oracles contracts patterns bench docs package clean help
 .DEFAULT_GOAL := help
 
 help: ## What can be made
@@ -49,6 +49,18 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 oracles: ## Generated schemas and values, judged by other libraries and by ours (ARGS="--count 500 --seed 7")
 	@infra/ci/install-dependencies test
 	@.build/python/bin/python Tests/Torture/schemas/run $(ARGS)
+
+contracts: ## Exported contracts, judged by datacontract-cli (installs 150 MB)
+	@infra/ci/install-dependencies test
+	@infra/local/build myelin-standalone myelin
+	@/usr/bin/python3 -m venv .build/datacontract && .build/datacontract/bin/pip install -q datacontract-cli
+	@DATACONTRACT=.build/datacontract/bin/datacontract .build/python/bin/python -m pytest -q Tests/EndToEnd/test_portal_contracts.py
+
+patterns: ## Each pattern's project, from its download, killed while it works (needs PostgreSQL and Java 17)
+	@infra/ci/install-dependencies test
+	@infra/local/build myelin-standalone myelin
+	@.build/python/bin/python -m pytest -q Tests/Patterns $(ARGS)
+	@.build/python/bin/python -m pytest -q Tests/EndToEnd/test_portal_patterns.py -k killed
 
 bench: ## Figures beside a bare C baseline of the same run, and beside Kafka if KAFKA_HOME is set
 	@infra/ci/install-dependencies bench
