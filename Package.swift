@@ -138,7 +138,7 @@ let modules: [Target] = [
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
-    module("Markdown", .off, ["CMarkdown"]),
+    module("Markdown", .on, ["CMarkdown"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
     // Clients.

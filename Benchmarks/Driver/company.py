@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A large made-up company on a standalone node, made in seconds: its rows go straight into the portal's topic."""
+"""A large made-up company on a standalone node, whose tenants and topics go straight into the portal's topic."""
 
 import json
 import os
+import random
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -16,6 +17,7 @@ CREATION_BATCH_COUNT = 500
 QUIET_SHARE = 0.2
 QUIET_SECONDS = 5
 CATCH_UP_SECONDS_MAX = 900
+WORDS = "orders payments stock prices refunds customers stores parcels invoices clicks suppliers vouchers".split()
 
 
 def processor_milliseconds(pid: int) -> float:
@@ -57,3 +59,37 @@ def await_quiet(node: Any) -> float:
         if processor_milliseconds(node.process.pid) - spent < QUIET_SHARE * QUIET_SECONDS * 1_000:
             return time.monotonic() - start - QUIET_SECONDS
     raise AssertionError(f"the node is still busy after {CATCH_UP_SECONDS_MAX} s")
+
+
+def offer(administrator: Any, topics: Sequence[str]) -> None:
+    """Publishes a product of each topic through the API, and gives every fourth a use case."""
+    change(administrator, "PUT", "product-gate", {"factors": []})
+    for tenant in sorted({topic.partition(".")[0] for topic in topics}):
+        change(administrator, "PUT", f"tenants/{tenant}/members/{administrator.email}", {"role": "developer"})
+    for number, topic in enumerate(topics):
+        tenant, _, name = topic.partition(".")
+        change(administrator, "POST", f"tenants/{tenant}/products", {
+            "name": name, "description": sentence(number), "topics": [topic], "domain": WORDS[number % len(WORDS)]})
+        change(administrator, "POST", f"products/{topic}/publish", None)
+        if number % 4 == 0:
+            change(administrator, "POST", f"tenants/{tenant}/use-cases", {
+                "name": name, "description": sentence(number), "stage": "idea", "applications": [],
+                "value": {"kind": "save", "amountPerYear": 100_000 * number}})
+
+
+def post(administrator: Any, products: Sequence[str], numbers: range) -> None:
+    """Writes posts through the API, every other one about a product."""
+    for number in numbers:
+        about = {"about": {"kind": "product", "name": products[number // 2 % len(products)]}} if number % 2 else {}
+        body = " ".join(sentence(number + step) for step in range(8))
+        kind = ["question", "story", "practice"][number % 3]
+        change(administrator, "POST", "posts", {"kind": kind, "title": sentence(number), "body": body, **about})
+
+
+def sentence(seed: int) -> str:
+    return f"Made-up events of {' '.join(random.Random(seed).sample(WORDS, 4))}."
+
+
+def change(account: Any, method: str, path: str, body: object) -> None:
+    answer = account.call(method, path, body)
+    assert answer.ok, answer.text
