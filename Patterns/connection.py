@@ -32,6 +32,8 @@ def producing() -> dict[str, Any]:
 
 
 def registry() -> SchemaRegistryClient:
+    if not CLIENT["registryURL"]:
+        sys.exit("The cluster's schema registry has no HTTP listener. Ask your platform team for one.")
     login = kafka()
     config = {"url": CLIENT["registryURL"], "basic.auth.user.info": f"{login['sasl.username']}:{login['sasl.password']}"}
     if config["url"].startswith("https:") and "ssl.ca.pem" in login:

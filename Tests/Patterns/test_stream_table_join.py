@@ -4,16 +4,25 @@
 import shutil
 import time
 
+from confluent_kafka import Producer
+
 PATTERN = "stream-table-join"
 DAY = 86_400_000
 
 
-def test_the_sample_is_joined(project):
+def test_the_sample_is_joined_and_a_tombstone_deletes_a_customer(project):
     project.run("sample.py")
     project.start("join.py")
     project.wait(lambda: len(project.read("-enriched")) >= 9)
     assert sorted((order["customer_id"], order["segment"]) for order in project.values("-enriched")) == sorted(
         3 * [("ann", "retail"), ("bob", "business"), ("stranger", None)])
+
+    producer = Producer(project.config | {"partitioner": "murmur2_random"})
+    producer.produce(f"{project.name}-customers", key="ann", value=None)
+    assert producer.flush(30) == 0
+    project.write("-orders", [{"order_id": "late", "customer_id": "ann", "amount_cents": 1}], "customer_id")
+    (late,) = project.wait(lambda: [order for order in project.values("-enriched") if order["order_id"] == "late"])
+    assert late["segment"] is None
 
 
 def test_each_order_is_joined_once(project):
