@@ -39,25 +39,27 @@ private struct AdoptionWatch {
     private var seen: (usageNumber: Int, settings: [String: [String: AdoptionFacts.TopicSettings]])?
     /// A portal stores a month when its own figures have changed. Two portals that disagree so do not take turns.
     private var stored: (month: AdoptionMonth, at: ContinuousClock.Instant)?
+    /// How many more looks the first report waits for the settings of topics.
+    private var patience = 30
 
     init(service: SelfService) { self.service = service }
 
     mutating func look() async throws {
         let settings = service.adoptionMemory.settings.withLock { $0 }
+        guard let usage = service.usageRound, usage.number != seen?.usageNumber || settings != seen?.settings else {
+            return
+        }
         // A report without the settings of a cluster that is about to tell them would show lower stages.
-        let isComplete = service.environments.allSatisfy { settings[$0.name] != nil || !$0.health.answers }
-        guard let usage = service.usageRound, isComplete || isOverdue,
-            usage.number != seen?.usageNumber || settings != seen?.settings
-        else { return }
+        if patience > 0, service.environments.contains(where: { settings[$0.name] == nil && $0.health.answers }) {
+            patience -= 1
+            return
+        }
         let round = try await service.computeAdoption(from: usage)
         service.adoptionMemory.latest.withLock { $0 = round }
-        try await keep(round.report)
         seen = (usage.number, settings)
+        try await keep(round.report)
         try await PortalWorker.rest(afterHandling: round.size)
     }
-
-    private let start = ContinuousClock.now
-    private var isOverdue: Bool { start + .seconds(15) < .now }
 
     /// The curve begins with the first tenant that has traffic.
     private mutating func keep(_ report: AdoptionReport) async throws {

@@ -20,7 +20,11 @@ extension PortalPages {
 
     private func newUseCase(_ visit: Visit, isSent: Bool) async throws -> PageAnswer {
         let teams = try await service.tenants(of: visit.account).map(\.name)
-        guard let team = visit.values.filled("team") ?? teams.first else { return .seeOther(.teams) }
+        guard let team = visit.values.filled("team") ?? teams.first else {
+            let hint = Callout(
+                "A use case belongs to a team, and you are in none.", link: PageLink("Join or create a team", .teams))
+            return .page(PageView(PageHead(heading: "New use case"), at: .useCases, [hint]))
+        }
         let currency = try await service.currency()
         var form = try await useCaseForm("New use case", of: team, in: currency, visit.values, visit)
         form.groups[0].fields.insert(
