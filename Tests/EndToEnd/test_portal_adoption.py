@@ -256,7 +256,7 @@ def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     browser.visit("adoption")
     assert browser.text(".stages h2") == "Stage 4 of 5: connected"
     widths = browser.run("[...document.querySelectorAll('.arrow [stroke-width]')].map(one => +one.getAttribute('stroke-width'))")
-    assert [round(width) for width in widths] == [14, 14, 10]
+    assert [round((width / widths[0]) ** 2, 1) for width in widths] == [1, 1, 0.5]
     assert browser.run("document.querySelectorAll('.network circle').length") == 4
     statuses = browser.run("""Promise.all([...new Set([...document.querySelectorAll('main a')].map(one => one.getAttribute('href')))]
         .map(address => fetch(address).then(answer => answer.status)))""")

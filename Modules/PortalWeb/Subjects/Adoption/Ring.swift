@@ -20,18 +20,22 @@ struct Ring {
     static let letterCountMax = 16
     /// What a place takes of the circumference if the names stand like rays.
     private static let pitch = 12.5
+    private static let smallCountMax = 10
     private static let margin = 120.0
 
     let count: Int
     private let radius: Double
 
-    init(count: Int) { (self.count, radius) = (count, max(150, Double(count) * Self.pitch / (2 * .pi))) }
+    init(count: Int) {
+        self.count = count
+        radius = count <= Self.smallCountMax ? 150 : max(200, Double(count) * Self.pitch / (2 * .pi))
+    }
 
     /// Whether there is room for large circles and level names.
-    var isSmall: Bool { count <= 12 }
+    var isSmall: Bool { count <= Self.smallCountMax }
     var nodeRadius: Double { isSmall ? 17 : 4.5 }
-    var widthMin: Double { isSmall ? 1.5 : 0.75 }
-    var widthMax: Double { isSmall ? 14 : 8 }
+    var widthMin: Double { isSmall ? 1.5 : 1 }
+    var widthMax: Double { isSmall ? 11 : 8 }
     var width: Int { Int(2 * (radius + Self.margin)) }
 
     var viewBox: String {
@@ -64,7 +68,9 @@ struct Ring {
     func arrow(from source: Int, to target: Int, width: Double) -> (shaft: String, point: String) {
         let (start, end) = (centre(source), centre(target))
         let nearness = 1 - (end - start).length / (2 * radius)
-        let bend = (start + end) * (isSmall ? 0.45 : 0.1 + 0.33 * nearness) + (end - start).across * 0.09
+        // Among a few teams a nearly straight line passes no other circle.
+        let pull = count <= 6 ? 0.42 : 0.1 + 0.33 * nearness
+        let bend = (start + end) * pull + (end - start).across * (isSmall ? 0.13 : 0.09)
         let heading = (end - bend).unit
         let tip = end - heading * (nodeRadius + 2)
         let base = tip - heading * (widthMin * 4 + width)
