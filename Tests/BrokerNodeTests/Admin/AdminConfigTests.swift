@@ -20,8 +20,8 @@ struct AdminConfigTests {
             }
             let policy = try await node.client.configs(of: .topic).first { $0.name == "cleanup.policy" }
             #expect(policy?.validValues.sorted() == ["compact", "delete"])
-            let groups = await #expect(throws: RPCError.self) { try await node.client.configs(of: .group) }
-            #expect(groups?.code == .notSupported)
+            let isolation = try await node.client.configs(of: .group).first { $0.name == "share.isolation.level" }
+            #expect(isolation?.validValues == ["read_committed", "read_uncommitted"])
         }
     }
 
