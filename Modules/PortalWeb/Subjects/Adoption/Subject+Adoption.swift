@@ -11,7 +11,8 @@ extension Subject {
         contents: [StageLadder.self, NetworkPicture.self, ReadinessGrid.self, MonthCurves.self],
         styles: [PackageResources.adoption_css],
         scripts: [PackageResources.network_js],
-        jobs: [.adoption, .adoptionSettings])
+        jobs: [.adoption, .adoptionSettings],
+        indexedMembers: ["account", "createdAt", "endedAt", "pattern", "state"])
 }
 
 extension PagePath {
