@@ -177,11 +177,13 @@ public struct SharePartition: Sendable {
     ///
     /// - Parameter offsets: Ascending; empty if the attempt has failed, which is repeated after a pause.
     public mutating func wroteDeadLetters(of offsets: [Range<Offset>], at now: Instant) {
+        // A failure causes a save too, which ends the attempts if the state has been deleted meanwhile.
+        revision += 1
         guard !offsets.isEmpty else {
             return burying = .idle(until: now.advanced(byMilliseconds: Self.refusalPauseMilliseconds))
         }
         window.change(in: offsets) { run, _ in run.stored.cause == nil ? run : nil }
-        (burying, revision) = (.ready, revision + 1)
+        burying = .ready
     }
 }
 
