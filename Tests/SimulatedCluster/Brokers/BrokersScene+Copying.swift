@@ -55,7 +55,7 @@ extension BrokersScene {
         image.topic(named: partition.topic).map { PartitionID(topic: $0.id, index: partition.partition) }
     }
 
-    private func leadingReplica(of partition: TopicPartition) -> Partition? {
+    func leadingReplica(of partition: TopicPartition) -> Partition? {
         guard let id = id(of: partition), let leader = image.partition(id)?.leader else { return nil }
         return replica(id, at: leader)
     }

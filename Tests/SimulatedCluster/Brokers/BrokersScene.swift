@@ -61,6 +61,7 @@ package final class BrokersScene: Scene, ControllerHost {
     private let groupChecker: GroupChecker
     private var members: [GroupMember] = []
     private var transactions: TransactionWorkload?
+    private var queues: QueueWorkload?
     var stableReaders: [KafkaStableReader] = []
     private var producerIDs: Set<ProducerID> = []
     private var audit: LogAudit?
@@ -101,6 +102,7 @@ package final class BrokersScene: Scene, ControllerHost {
                 "offsets.topic.num.partitions": "\(world.streams.workload.number(in: 1...2))",
                 "transaction.state.log.num.partitions": "\(world.streams.workload.number(in: 1...2))",
                 "group.min.session.timeout.ms": "100",
+                "group.share.min.record.lock.duration.ms": "1000",
                 "group.initial.rebalance.delay.ms": "200",
                 // For the output of the transactions and for the coordinators' topics.
                 "log.roll.ms": compacts ? "5000" : "3600000",
@@ -110,6 +112,7 @@ package final class BrokersScene: Scene, ControllerHost {
             ], limits: RaftLimits())
         quorum.host = self
         if has(.transactions) { transactions = TransactionWorkload(scene: self) }
+        if has(.queues) { queues = QueueWorkload(scene: self) }
         for id in ids { addMachine(id) }
     }
 
@@ -147,7 +150,7 @@ package final class BrokersScene: Scene, ControllerHost {
 
     private func machine(of broker: SimulatedBroker) -> Machine { brokerMachines[Int(broker.id.rawValue) - 1] }
 
-    private var running: [SimulatedBroker] { ids.compactMap { broker(at: address($0)) } }
+    var running: [SimulatedBroker] { ids.compactMap { broker(at: address($0)) } }
 
     func anyBroker() -> NodeID { world.streams.workload.pick(ids) }
 
@@ -267,6 +270,7 @@ package final class BrokersScene: Scene, ControllerHost {
         for trimmer in trimmers { trimmer.work() }
         for member in members { member.work() }
         transactions?.begin()
+        queues?.begin(partitions)
     }
 
     /// What operators do: they make the topic, start what must be started anew, and restart brokers in order.
@@ -291,11 +295,13 @@ package final class BrokersScene: Scene, ControllerHost {
 
     private func createTopics() {
         guard image.brokers().count(where: \.isActive) >= ids.count else { return }
-        let configs: [NewTopic.Config] = [
-            .init(name: "cleanup.policy", value: has(.compaction) ? "compact,delete" : "delete"),
-            // Clocks of brokers jump.
-            .init(name: "message.timestamp.after.max.ms", value: "1000000000000"),
-        ]
+        if let settings = queues?.missingSettings {
+            _ = submit(settings)
+            return
+        }
+        // Clocks of brokers jump.
+        let anyTime = NewTopic.Config(name: "message.timestamp.after.max.ms", value: "1000000000000")
+        let configs = [.init(name: "cleanup.policy", value: has(.compaction) ? "compact,delete" : "delete"), anyTime]
         let input = NewTopic(
             name: Self.topic, partitionCount: partitionCount, replicationFactor: 3,
             configs: configs + [.init(name: "segment.ms", value: "\(segmentMilliseconds)")])
@@ -304,7 +310,7 @@ package final class BrokersScene: Scene, ControllerHost {
                 name: TransactionWorkload.topic, partitionCount: Int32($0.outputs.count), replicationFactor: 3,
                 configs: configs)
         }
-        _ = submit(CreateTopics([output, input].compactMap(\.self)))
+        _ = submit(CreateTopics([output, queues?.deadLetterTopic([anyTime]), input].compactMap(\.self)))
     }
 
     // MARK: Faults
@@ -457,7 +463,7 @@ package final class BrokersScene: Scene, ControllerHost {
         guard members.isEmpty || behind.isEmpty else {
             return "\(behind) not committed by \(members.map(\.description))"
         }
-        return transactions?.missing
+        return transactions?.missing ?? queues?.missing
     }
 
     package var whatIsMissing: String {
@@ -481,11 +487,12 @@ package final class BrokersScene: Scene, ControllerHost {
     package func end() {
         quorum.end()
         (brokers, producers, readers, audit) = ([:], [], [], nil)
-        (trimmers, members, transactions, stableReaders) = ([], [], nil, [])
+        (trimmers, members, transactions, stableReaders, queues) = ([], [], nil, [], nil)
     }
 
     package func checkHistory() {
         for history in histories { history.checkHistory() }
         transactions?.checkHistory()
+        queues?.checkHistory()
     }
 }

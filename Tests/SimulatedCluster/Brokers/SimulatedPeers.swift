@@ -33,6 +33,8 @@ final class SimulatedPeers: ReplicaReader, PeerCalls {
             switch request {
             case let request as TransactionPeers.WriteMarkersRequest: shard.serve(request, reply: respond)
             case let request as TransactionPeers.VerifyRequest: shard.serve(request, reply: respond)
+            case let request as Replicas.KeepShareStateRequest: shard.serve(request, reply: respond)
+            case let request as Replicas.AppendDeadLettersRequest: shard.serve(request, reply: respond)
             default: preconditionFailure("simulated brokers do not serve a \(Request.name)")
             }
         }

@@ -6,6 +6,7 @@ package enum Workload: String, CaseIterable, Sendable {
     case groups
     case compaction
     case trimming
+    case queues
 }
 
 /// Something that a workload is meant to reach. A batch of runs that hardly reaches it proves nothing about it.
@@ -18,12 +19,14 @@ package enum Milestone: String, CaseIterable, Sendable {
     case oldGenerationRefused = "brokers: stale commits refused"
     case compactedBatchRead = "brokers: compacted batches read"
     case logTrimmed = "brokers: logs trimmed"
+    case recordRedelivered = "brokers: records delivered again"
+    case deadLetterRead = "brokers: dead letters read"
 
     /// How often a virtual hour of all scenes must reach it, far below what batches reach.
     package var floorPerHour: Int {
         switch self {
         case .segmentCompacted, .compactedBatchRead: 20
-        case .offsetsCommitted: 10
+        case .offsetsCommitted, .recordRedelivered, .deadLetterRead: 10
         case .transactionCommitted, .logTrimmed: 2
         case .abortedBatchSkipped, .oldGenerationRefused: 1
         }
