@@ -22,7 +22,9 @@ final class QueueMember {
     private var callCount = 0
 
     private var world: World { scene.world }
-    private var leader: KafkaCaller.Target { .leader(TopicPartition(topic: BrokersScene.topic, partition: partition.index)) }
+    private var leader: KafkaCaller.Target {
+        .leader(TopicPartition(topic: BrokersScene.topic, partition: partition.index))
+    }
 
     init(number: Int64, partition: PartitionID, history: QueueHistory, scene: BrokersScene) {
         process = scene.newClient(number)
@@ -101,7 +103,8 @@ final class QueueMember {
             sent.append(batch.header.baseOffset..<batch.header.nextOffset)
         }
         for records in answer.acquiredRecords {
-            world.note("acquires", process.address, records.firstOffset, records.lastOffset, Int64(records.deliveryCount))
+            world.note(
+                "acquires", process.address, records.firstOffset, records.lastOffset, Int64(records.deliveryCount))
             for offset in records.firstOffset...records.lastOffset {
                 world.check(sent.contains { $0.contains(Offset(offset)) }, "acquired records are sent", "\(offset)")
                 history.delivered(offset, deliveryCount: records.deliveryCount, askedAt: askedAt)

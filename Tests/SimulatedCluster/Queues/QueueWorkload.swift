@@ -46,7 +46,8 @@ final class QueueWorkload {
 
     func begin(_ partitions: [PartitionID]) {
         for id in partitions {
-            let history = QueueHistory(world: scene.world, name: "queue \(id.index)", deliveryCountMax: deliveryCountMax)
+            let history = QueueHistory(
+                world: scene.world, name: "queue \(id.index)", deliveryCountMax: deliveryCountMax)
             histories[id] = history
             for _ in 0..<scene.world.streams.workload.number(in: 1...3) {
                 members.append(
