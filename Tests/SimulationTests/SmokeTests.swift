@@ -13,6 +13,9 @@ import Testing
     @Test("replicas keep their promises", arguments: 1...25 as ClosedRange<UInt64>)
     func replicas(seed: UInt64) { expectPromisesKept(seed, .replicas) }
 
+    @Test("a group of both protocols keeps its promises", arguments: 1...10 as ClosedRange<UInt64>)
+    func groups(seed: UInt64) { expectPromisesKept(seed, .groups) }
+
     private func expectPromisesKept(_ seed: UInt64, _ scene: SwarmOptions.Scene) {
         let run = Run(seed: seed, scene: scene, disturbedAtMost: Self.disturbed)
         let told = run.violation.map { "\($0.invariant): \($0.details)" } ?? ""

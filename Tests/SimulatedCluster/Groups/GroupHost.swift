@@ -18,6 +18,8 @@ final class GroupHost {
     private var open: Set<AppendTicket> = []
     private var replay: LogReplay?
     private(set) var isLoaded = false
+    /// The size of the mixed group's topics, as the coordinator knows it.
+    private var knownPartitionCount = 0
     private let compressor = Compressor()
     private let decompressor = Decompressor()
 
@@ -57,11 +59,24 @@ final class GroupHost {
 
     /// Does what is due.
     func tick() {
+        followTopics()
         guard isLoaded, let deadline = coordinator.nextDeadline, deadline <= broker.process.now else {
             return
         }
+        let before = mixedMembers
         step(.timePassed)
+        broker.scene.mixedGroup?.wereExpelled(before.subtracting(mixedMembers))
         coordinator.checkInvariants()
+    }
+
+    private var mixedMembers: Set<MemberID> {
+        Set(coordinator.description(of: MixedGroupWorkload.group).members.map(\.memberID))
+    }
+
+    private func followTopics() {
+        guard let workload = broker.scene.mixedGroup, workload.partitions.count != knownPartitionCount else { return }
+        knownPartitionCount = workload.partitions.count
+        step(.clusterChanged(workload.cluster, topics: MixedGroupWorkload.topics, hasOtherAccess: false))
     }
 
     // MARK: Loading
@@ -72,6 +87,7 @@ final class GroupHost {
             taking: { [unowned self] batch in try take(batch) },
             done: { [unowned self] in
                 isLoaded = true
+                followTopics()
                 step(.loaded)
             })
         self.replay = replay

@@ -11,6 +11,9 @@ final class ReplicaGroupPort: GroupPort {
     private var link: Connection?
     private var coordinator = NodeID.none
     private var isDialling = false
+    /// Whether a request is lost once its connection is. The new protocol cannot tell such a late heartbeat from a
+    /// current one, and would believe what it says about the member's partitions.
+    var dropsAbandonedRequests = false
     var lost: () -> Void = {}
 
     init(of process: SimulatedProcess, in scene: ReplicaScene) { (self.process, self.scene) = (process, scene) }
@@ -44,10 +47,10 @@ final class ReplicaGroupPort: GroupPort {
         lost()
     }
 
-    private func ask(_ request: GroupRequest, _ answered: @escaping (GroupReply, LeaderEpoch) -> Void) {
+    func ask(_ request: GroupRequest, _ answered: @escaping (GroupReply, LeaderEpoch) -> Void) {
         guard let link else { return }
-        link.send(from: process) { [scene, coordinator] in
-            guard let broker = scene.broker(coordinator) else { return }
+        link.send(from: process) { [self, scene, coordinator] in
+            guard let broker = scene.broker(coordinator), self.link === link || !dropsAbandonedRequests else { return }
             broker.ask(request, of: scene.offsetsPartition) { [weak broker] reply, epoch in
                 guard let broker else { return }
                 link.send(from: broker.process) { answered(reply, epoch) }

@@ -24,6 +24,8 @@ package final class ReplicaScene: Scene {
     private var offsetsTopic: TopicID?
     /// In the scene of that name.
     private var transactions: TransactionWorkload! = nil
+    /// In the scene `groups`.
+    private(set) var mixedGroup: MixedGroupWorkload?
     var stableReaders: [StableReader] = []
     private var lastProducerID: Int64 = 100_000
     let groupChecker: GroupChecker
@@ -64,13 +66,14 @@ package final class ReplicaScene: Scene {
         cleaning = Entropy(seed: world.seed ^ 0x636c_6561_6e69_6e67)
         compaction = Self.compaction(in: world.options.scene, &cleaning)
         let memberCount: Int64 = world.streams.workload.pick([0, 0, 2, 4])
-        self.memberCount = world.options.scene == .transactions ? 0 : memberCount
+        self.memberCount = world.options.scene == .replicas ? memberCount : 0
         var layers = SettingLayers()
         layers.flags = ["min.insync.replicas": "\(inSyncCountMin)", "default.replication.factor": "3"]
         do throws(SettingError) { office = MetadataOffice(scene: self, settings: try BrokerSettings(layers)) } catch {
             preconditionFailure("\(error)")
         }
         if world.options.scene == .transactions { transactions = TransactionWorkload(scene: self) }
+        if world.options.scene == .groups { mixedGroup = MixedGroupWorkload(world: world) }
         machines = [office.machine]
         for id in ids { addMachine(id) }
     }
@@ -185,7 +188,7 @@ package final class ReplicaScene: Scene {
     private var wantedTopics: [NewTopic] {
         let payments = NewTopic(name: Self.name, partitionCount: partitionCount, replicationFactor: 3)
         let offsets = NewTopic(name: OffsetsTopic.name, partitionCount: 1, replicationFactor: 3)
-        guard let transactions else { return memberCount == 0 ? [payments] : [payments, offsets] }
+        guard let transactions else { return memberCount == 0 && mixedGroup == nil ? [payments] : [payments, offsets] }
         let receipts = NewTopic(
             name: TransactionWorkload.topic, partitionCount: Int32(transactions.outputs.count), replicationFactor: 3)
         let states = NewTopic(
@@ -208,7 +211,7 @@ package final class ReplicaScene: Scene {
         topic = created.id
         var number: Int64 = 0
         for partition in partitionIndexes.compactMap(partitionID) {
-            for _ in 0..<(transactions == nil ? 2 : 1) {
+            for _ in 0..<(world.options.scene == .replicas ? 2 : 1) {
                 number += 1
                 producers.append(ProducingClient(number: number, partition: partition, scene: self))
             }
@@ -225,6 +228,7 @@ package final class ReplicaScene: Scene {
         for producer in producers { producer.work() }
         for consumer in consumers { consumer.work() }
         transactions?.begin()
+        mixedGroup?.begin(in: self)
     }
 
     private func check(_ id: PartitionID, _ partition: PartitionImage) {
@@ -315,7 +319,7 @@ package final class ReplicaScene: Scene {
     package func faultsEnded() { wantsMore = false }
 
     package func end() {
-        (brokers, transactions) = ([:], nil)
+        (brokers, transactions, mixedGroup) = ([:], nil, nil)
         (producers, consumers, members, stableReaders) = ([], [], [], [])
     }
 
@@ -323,7 +327,7 @@ package final class ReplicaScene: Scene {
         guard topic != nil, producers.allSatisfy(\.isDone), consumers.allSatisfy(\.isDone) else { return false }
         guard !atlas.isDamaged(in: image) else { return false }
         guard members.isEmpty || partitionIndexes.allSatisfy(isConsumed) else { return false }
-        guard transactions?.hasRecovered ?? true else { return false }
+        guard transactions?.hasRecovered ?? true, mixedGroup?.hasRecovered ?? true else { return false }
         return allPartitionIDs.allSatisfy { id in
             guard let partition = image.partition(id), partition.leader != .none else { return false }
             return partition.inSyncReplicas.count == partition.replicas.count
@@ -350,7 +354,7 @@ package final class ReplicaScene: Scene {
         }
         let waiting = producers.filter { !$0.isDone }.map(\.address) + consumers.filter { !$0.isDone }.map(\.address)
         var groups = members.map(\.description) + partitionIndexes.filter { !isConsumed($0) }.map { "not all of \($0)" }
-        if let missing = transactions?.missing { groups.append(missing) }
+        if let missing = transactions?.missing ?? mixedGroup?.missing { groups.append(missing) }
         return
             "\(states.joined(separator: "; ")); \(brokers); last fault: \(lastFault); waiting: \(waiting); \(groups); "
             + "damaged: \(atlas.places)"

@@ -13,6 +13,8 @@ package struct SwarmOptions: Sendable {
         case replicas
         /// The same, with coordinators of transactions and clients that carry records over exactly once.
         case transactions
+        /// As `replicas`, with a group whose members speak the classic and the new protocol in turn.
+        case groups
         /// Brokers and controllers as they run: shards, links and repairs around the cores, with clients that speak Kafka's
         /// protocol.
         case brokers
