@@ -3,9 +3,11 @@
 internal import Primitives
 
 /// Members that read the same topics.
-struct Audience {
-    var members: [Int]
-    var topics: [TopicShape]
+package struct Audience {
+    package let members: [Int]
+    package let topics: [TopicShape]
+
+    package init(members: [Int], topics: [TopicShape]) { (self.members, self.topics) = (members, topics) }
 }
 
 /// An assignment in the making. It numbers all partitions as *slots*, so that assignors work on arrays of integers.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
+package import Primitives
 
 /// A way to divide partitions among the members of a group. The raw values are the names that clients use.
 ///
@@ -19,7 +19,7 @@ public enum Assignor: String, Sendable, CaseIterable {
     ///   - audiences: Each member is in exactly one. Members are numbered from 0.
     ///   - targets: The current target of each member.
     /// - Complexity: O(partitions + members × log partitions) if all members have the same topics.
-    func assign(_ audiences: [Audience], from targets: [[PartitionID]]) -> [[PartitionID]] {
+    package func assign(_ audiences: [Audience], from targets: [[PartitionID]]) -> [[PartitionID]] {
         var plan = AssignmentPlan(audiences, targets)
         switch self {
         case .uniform: plan.assignUniformly()

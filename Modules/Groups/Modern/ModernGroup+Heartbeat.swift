@@ -5,6 +5,8 @@ internal import Primitives
 extension ModernGroup {
     /// A member that waits for partitions is asked back this soon, since nobody reads them in the meantime.
     private static let waitingIntervalMilliseconds: Int32 = 500
+    /// How long a client may take to report partitions that it has accepted, if it was told to give them up meanwhile.
+    private static let acceptingMilliseconds: Int32 = 10_000
 
     mutating func heartbeat(_ request: ModernHeartbeat, _ context: inout StepContext) throws(GroupRefusal)
         -> HeartbeatAnswer
@@ -77,22 +79,26 @@ extension ModernGroup {
     mutating func reconcile(
         _ memberID: MemberID, at epoch: MemberEpoch, owning owned: [PartitionID]?, _ context: inout StepContext
     ) {
-        guard var progress = members[memberID]?.progress, !progress.isReconciled(to: header.assignmentEpoch) else {
-            return
-        }
+        guard let member = members[memberID], !member.progress.isReconciled(to: header.assignmentEpoch) else { return }
+        var progress = member.progress
         let isShared = type == .share
         let owned = owned.map(Set.init)
-        func mayRead(_ holding: MemberProgress.Holding) -> Bool {
-            !isShared && owned?.contains(holding.partition) != false
-        }
-        guard !progress.revoking.contains(where: mayRead) else { return }
+        func mayRead(_ holding: MemberProgress.Holding) -> Bool { owned?.contains(holding.partition) != false }
 
+        let isOverdue = owned == nil && member.silenceConfirmsAt.map { $0 <= context.now } == true
+        if owned != nil || isOverdue { members[memberID]?.silenceConfirmsAt = nil }
+        guard isOverdue || !progress.revoking.contains(where: mayRead) else { return }
+
+        // A heartbeat may lack partitions that its client is just accepting. Only the list of a joining member is final.
         let target = Set(progress.target)
         let surplus = progress.assigned.filter { !target.contains($0.partition) }
-        if surplus.contains(where: mayRead) {
+        let isListed = surplus.contains(where: mayRead)
+        if !isShared, !surplus.isEmpty, isListed || epoch != .joining {
             release(progress.revoking)
             progress.assigned.removeAll { !target.contains($0.partition) }
             progress.revoking = surplus
+            let patience = min(Self.acceptingMilliseconds, member.profile.rebalanceTimeoutMilliseconds / 2)
+            members[memberID]?.silenceConfirmsAt = isListed ? nil : context.deadline(inMilliseconds: Int64(patience))
             awaitStep(of: memberID, &context)
             return setProgress(of: memberID, to: progress)
         }

@@ -9,6 +9,9 @@ struct ModernMember: Sendable {
     var sessionTimer: TimerHandle?
     /// Runs while the group waits for the member to give up partitions, or a classic member to join or sync.
     var stepTimer: TimerHandle?
+    /// Set if the member did not list the partitions that it is giving up even before it was told to. Its client may
+    /// see no change to confirm, so from this moment on any heartbeat counts as the confirmation.
+    var silenceConfirmsAt: Instant?
 
     /// Whether this static member has left and means to return. Its partitions are kept until its session ends.
     var isAway: Bool { progress.epoch == .leavingStatic }
