@@ -6,7 +6,9 @@ import Testing
 
 @Suite struct AssignorTests {
     private static func topics(_ counts: [Int]) -> [TopicShape] {
-        counts.enumerated().map { TopicShape(name: "t\($0)", id: TopicID(high: 1, low: UInt64($0)), partitionCount: $1) }
+        counts.enumerated().map {
+            TopicShape(name: "t\($0)", id: TopicID(high: 1, low: UInt64($0)), partitionCount: $1)
+        }
     }
 
     private static func partitions(of topics: [TopicShape]) -> [PartitionID] {
@@ -16,7 +18,8 @@ import Testing
     }
 
     /// Assigns to members that all read `topics`.
-    private func assign(_ assignor: Assignor, _ topics: [TopicShape], from targets: [[PartitionID]]) -> [[PartitionID]] {
+    private func assign(_ assignor: Assignor, _ topics: [TopicShape], from targets: [[PartitionID]]) -> [[PartitionID]]
+    {
         assignor.assign([Audience(members: Array(targets.indices), topics: topics)], from: targets)
     }
 

@@ -33,7 +33,8 @@ import Testing
         }
 
         mutating func join(_ member: MemberID, pattern: String) {
-            var heartbeat = ModernHeartbeat(group: "g", type: .consumer, member: MemberIdentity(member), epoch: .joining)
+            var heartbeat = ModernHeartbeat(
+                group: "g", type: .consumer, member: MemberIdentity(member), epoch: .joining)
             (heartbeat.pattern, heartbeat.owned, heartbeat.rebalanceTimeoutMilliseconds) = (pattern, [], 1_000)
             (heartbeat.principals, heartbeat.rackID, heartbeat.assignor) = (["User:ann"], "a", "range")
             step(.requested(RequestToken(1), .modernHeartbeat(heartbeat)))

@@ -163,6 +163,8 @@ final class GroupMember {
     }
 
     private func commit(_ wanted: [PartitionIndex: Offset], _ of: GenerationID) {
+        // A broker accepts a commit of nothing without asking the coordinator, so that would show no generation.
+        guard !wanted.isEmpty else { return beat() }
         let before = checker.promises
         let partitions = wanted.sorted { $0.key < $1.key }.map { partition, offset in
             OffsetCommitRequest.Partition(Self.partition(partition), offset: offset)
