@@ -19,7 +19,7 @@ extension BrokerShard {
             let visible = image.topicsByName().filter { allows(context.connection.client, .describe, .topic, $0.name) }
             return answerMetadata(visible.map { describe($0, context) }, request, context)
         }
-        let wanted = named.uniqued(on: \.reference)
+        let wanted = named.map(\.withoutEmptyName).uniqued(on: \.reference)
         let mayCreate =
             (context.version < 4 || request.allowAutoTopicCreation) && configs.settings[.autoCreateTopics]
         let refused = refused(wanted, mayCreate: mayCreate, context)
@@ -160,5 +160,12 @@ extension BrokerShard {
 }
 
 extension MetadataRequest.MetadataRequestTopic {
+    /// Java's client sends an empty name, not null, when it asks by id, as it does for a subscription by pattern.
+    fileprivate var withoutEmptyName: Self {
+        var topic = self
+        if name == "", topicID != .zero { topic.name = nil }
+        return topic
+    }
+
     fileprivate var reference: TopicReference { name.map { .name($0) } ?? .id(topicID) }
 }
