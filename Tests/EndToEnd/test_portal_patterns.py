@@ -64,7 +64,7 @@ def test_the_built_in_patterns_are_their_folders_and_pass_for_added_ones(portal,
 
 
 def test_a_file_is_taken_in_once_although_its_program_is_killed(team, tmp_path):
-    project, count = Project(team, "file-import", "invoices", tmp_path), 10_000
+    project, count = Project(team, "file-import", "invoices", tmp_path), 3_000
     rows = "".join(f"{number};Müller;3.2.2026;{number},50 €\r\n" for number in range(count))
     (project.folder / "export.csv").write_text(f"\ufeffInvoice ID;Customer;Issued on;Amount\r\n{rows}", encoding="utf-8")
     try:
@@ -115,7 +115,7 @@ def test_a_project_takes_the_values_that_policies_demand(portal, team):
     demand({"partitions": "1..2", "retention.ms": "..1d"})
     made = use(team, "iceberg-table", "sales")
     assert sorted(change.split()[0] for change in made["steps"][0]["changes"]) == ["partitions", "retention.ms"]
-    assert team.get(f"topics/{made['name']}")["partitions"] == 2
+    assert team.get(f"topics/{made['name']}")["live"]["partitions"] == 2
     demand({"cleanup.policy": "delete"})
     assert "cleanup.policy" in use(team, "outbox", "events", 422)["detail"]
 

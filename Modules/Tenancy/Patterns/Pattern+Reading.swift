@@ -15,7 +15,7 @@ extension Pattern {
                 },
                 applications: try fields.list("applications", count: 1...5, Application.init))
         } catch {
-            throw PatternFiles.refusal("\(PatternFiles.declaration): \(error)")
+            throw PatternFiles.refusal("in \(PatternFiles.declaration): \(error)")
         }
     }
 }

@@ -54,9 +54,9 @@ extension Draft {
             pattern.tags = try pattern.tags.map { try text($0, "a tag", countMax: 30, example: "") }
             _ = try trialTopics(of: pattern, by: account)
         } catch TenancyRefusal.invalid(let field, let message, _) {
-            throw PatternFiles.refusal("\(PatternFiles.declaration): \(field) \(message)")
+            throw PatternFiles.refusal("in \(PatternFiles.declaration): \(field) \(message)")
         } catch TenancyRefusal.alreadyExists(let what, _) {
-            throw PatternFiles.refusal("\(PatternFiles.declaration): two \(what)s have the same name")
+            throw PatternFiles.refusal("in \(PatternFiles.declaration): two \(what)s have the same name")
         }
         pattern.addedAt = try find(Pattern.self, pattern.id)?.addedAt ?? now
         put(pattern)

@@ -28,7 +28,7 @@ public struct PatternFiles: Row, Hashable {
             do {
                 let lines = try SavedText.decode(Array(text.utf8))
                 texts[path] = lines.isEmpty ? "" : lines + "\n"
-            } catch { throw Self.refusal("\(path), \(error)") }
+            } catch { throw Self.refusal("in \(path), \(error)") }
         }
         let byteCount = texts.values.reduce(0) { $0 + $1.utf8.count }
         guard byteCount <= Self.byteCountMax else {
@@ -55,9 +55,11 @@ public struct PatternFiles: Row, Hashable {
         }
         // Some file systems ignore the case of letters.
         let folded = path.lowercased()
-        guard ![clientSettings, authority].contains(folded) else { throw refusal("\(path) is written by the portal") }
+        guard ![clientSettings, authority].contains(folded) else {
+            throw refusal("the file \(path) is written by the portal")
+        }
         for other in paths where other != path && "\(other.lowercased())/".hasPrefix("\(folded)/") {
-            throw refusal("\(path) and \(other.prefix(120)) cannot both be unpacked")
+            throw refusal("the files \(path) and \(other.prefix(120)) cannot both be unpacked")
         }
     }
 }

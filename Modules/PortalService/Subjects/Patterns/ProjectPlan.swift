@@ -12,7 +12,7 @@ package struct ProjectPlan: Sendable {
     package let project: Project
     package var steps: [ProjectStep] = []
     /// All topics of the project, as the cluster's policies allow them.
-    var topics: [TopicPlan]
+    package var topics: [TopicPlan]
     /// Those that have yet to be registered.
     var schemas: [ProjectSchema] = []
 }
@@ -48,8 +48,10 @@ extension ClusterEnvironment {
     /// - Returns: The topic, and a phrase for each value that was changed.
     /// - Throws: `TenancyRefusal` if it still breaks a policy.
     func fitted(_ asked: OwnedTopic) async throws -> (topic: OwnedTopic, changes: [String]) {
+        let broken = try await violations(of: asked)
+        guard !broken.isEmpty else { return (asked, []) }
         var (topic, changes) = (asked, [String]())
-        for violation in try await violations(of: asked) where !violation.validValue.isEmpty {
+        for violation in broken where !violation.validValue.isEmpty {
             switch violation.field {
             // The project's programs depend on the first two, and the portal does not set the third.
             case "name", "cleanup.policy", "replication.factor": continue

@@ -52,7 +52,7 @@ extension SelfService {
             do {
                 _ = try await environment.registry.parse(schema.definition, in: .default)
             } catch let error as ParseError {
-                throw TenancyRefusal.invalid(field: "files", "\(schema.path): \(error)", validValue: "")
+                throw TenancyRefusal.invalid(field: "files", "in \(schema.path): \(error)", validValue: "")
             }
         }
         try await environment.probeIfSilent()
@@ -61,7 +61,8 @@ extension SelfService {
                 _ = try await environment.violations(of: topic)
             } catch TenancyRefusal.invalid(_, let message, _) {
                 throw TenancyRefusal.invalid(
-                    field: "files", "\(PatternFiles.declaration): topic \(declared.name): \(message)", validValue: "")
+                    field: "files", "in \(PatternFiles.declaration): topic \(declared.name): \(message)", validValue: ""
+                )
             }
         }
     }

@@ -62,7 +62,7 @@ extension PortalPages {
             buttons: [PageLink("Choose another name", chosen.reduce(address) { $0.with($1.0, $1.1) })],
             intro: "It keeps to the cluster’s policies and to your team’s quota. Nothing has been created yet.")
         return .page(
-            PageView(head, at: .patterns, [Panel(project.pattern.title, [steps(of: plan, isDone: false), form])]))
+            PageView(head, at: .patterns, [Panel(project.pattern.title, [stepsTable(of: plan), form])]))
     }
 
     private func resultPage(_ plan: ProjectPlan, keys: [ReadySettings]) async throws -> PageAnswer {
@@ -77,24 +77,41 @@ extension PortalPages {
         if keys.isEmpty { parts = [Callout("Its key stays as it is. If it is lost, give the application a new one.")] }
         let readme = try await service.pattern(project.pattern.name).files.texts[PatternFiles.readme] ?? ""
         let run = Panel("Unpack it, and follow its README", [Prose(project.filled(readme), below: 2)])
-        parts.append(Stack([run, Panel("What it has", [steps(of: plan, isDone: true)])], as: .two))
+        parts.append(Stack([run, Panel("What it has", [partsTable(of: project)])], as: .two))
         return .page(PageView(head, at: .patterns, parts))
     }
 
-    private func steps(of plan: ProjectPlan, isDone: Bool) -> TableView? {
+    private func stepsTable(of plan: ProjectPlan) -> TableView? {
         let rows: [[TableView.Cell]] = plan.steps.map { step in
-            let page: PagePath? =
-                switch step.kind {
-                case .topic: .topic(step.name)
-                case .application: .application(step.name)
-                case .schema, .key: nil
-                }
-            let name = TableView.Cell(
-                step.name, note: step.changes.isEmpty ? nil : step.changes.joined(separator: "; "),
-                href: isDone ? page.map { href($0, in: plan.project.environment) } : nil, isCode: true,
-                tags: step.isNew ? [] : [Tag("exists, and stays")])
-            return [name, .init(step.kind.rawValue)]
+            let changes = step.changes.isEmpty ? nil : step.changes.joined(separator: "; ")
+            let purpose = TableView.Cell(
+                step.isNew ? plan.purpose(of: step) : "Exists, and stays as it is", note: changes)
+            return [.init(step.name, isCode: true), .init(step.kind.rawValue), purpose]
         }
-        return TableView(["Name", "Kind"], rows: rows)
+        return TableView(columns: [.text("Name"), .text("Kind"), .text("What for")], rows: rows)
+    }
+
+    private func partsTable(of project: Project) -> TableView? {
+        let topics: [[TableView.Cell]] = project.topics.map {
+            [.init($0.name, href: href(.topic($0.name), in: project.environment), isCode: true), .init("topic")]
+        }
+        let applications: [[TableView.Cell]] = project.pattern.applications.map { project.resource($0.name) }.map {
+            [.init($0, href: href(.application($0), in: project.environment), isCode: true), .init("application")]
+        }
+        return TableView(["Name", "Kind"], rows: topics + applications)
+    }
+}
+
+extension ProjectPlan {
+    fileprivate func purpose(of step: ProjectStep) -> String {
+        switch step.kind {
+        case .topic:
+            guard let topic = topics.first(where: { $0.name == step.name }) else { return "" }
+            let size = topic.partitionCount == 0 ? "" : Words.count(Int64(topic.partitionCount), "partition")
+            return [topic.description, size].filter { !$0.isEmpty }.joined(separator: " · ")
+        case .schema: return "Says which fields the records have"
+        case .application: return "The project logs in under this name"
+        case .key: return "Its password, which you see once"
+        }
     }
 }
