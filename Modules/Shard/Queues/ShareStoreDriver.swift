@@ -80,11 +80,11 @@ extension Queues {
     package func submit(
         _ request: ShareStore.Request, of group: ShareGroupID, reply: @escaping (ShareStore.Reply) -> Void
     ) {
-        guard let store = store(of: group), store.isLoaded, !shard.isDraining else {
-            return reply(.failure(.unavailable))
-        }
+        guard let store = store(of: group), store.isLoaded else { return reply(.failure(.unavailable)) }
         // Nothing would ever remove the state of a group or topic that does not exist.
         if case .open(let key, _, _) = request {
+            // A node that stops still saves what members acknowledge, but its coordinators have forgotten their groups.
+            guard !shard.isDraining else { return reply(.failure(.unavailable)) }
             let summary = shard.groups[store.partition.id.index]?.coordinator.summary(of: GroupID(group.rawValue))
             guard let summary, summary.type == .share, summary.state != .dead else {
                 return reply(.failure(.groupNotFound))
