@@ -83,6 +83,7 @@ struct AuditingTests {
                 "DeleteAcls", "AlterConfigs", "AlterReplicaLogDirs", "CreatePartitions", "DeleteGroups", "ElectLeaders",
                 "IncrementalAlterConfigs", "AlterPartitionReassignments", "OffsetDelete", "AlterClientQuotas",
                 "AlterUserScramCredentials", "UpdateFeatures", "UnregisterBroker", "AddRaftVoter", "RemoveRaftVoter",
+                "AlterShareGroupOffsets", "DeleteShareGroupOffsets",
             ])
     }
 

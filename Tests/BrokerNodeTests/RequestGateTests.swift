@@ -41,7 +41,9 @@ struct SampleNeed {
     }
 
     /// From these versions on, the samples name topics by id alone.
-    private static let idVersions: [APIKey: Int16] = [.produce: 13, .fetch: 13, .offsetCommit: 10, .offsetFetch: 10]
+    private static let idVersions: [APIKey: Int16] = [
+        .produce: 13, .fetch: 13, .offsetCommit: 10, .offsetFetch: 10, .shareFetch: 1,
+    ]
 
     func refusalCode(of api: APIKey, _ version: Int16, mayDescribe: Bool) -> ErrorCode {
         switch kind {
@@ -194,11 +196,23 @@ struct RequestGateTests {
     private func needs<Request: SampleRequest>(of _: Request.Type, _ version: Int16) -> [SampleNeed] {
         // The handler asks for the topics, which are lists within a list.
         let topics = SampleNeed(.describe, .topic, in: Request.validVersions)
-        return Request.needs.filter { $0.versions.contains(version) } + (Request.apiKey == .offsetFetch ? [topics] : [])
+        let needs = Request.needs.filter { $0.versions.contains(version) }
+        switch Request.apiKey {
+        case .offsetFetch, .describeShareGroupOffsets: return needs + [topics]
+        // It looks at topics only in an open session, and then as ShareFetch does.
+        case .shareAcknowledge: return needs.filter { $0.kind == .group }
+        default: return needs
+        }
     }
 
     private func sample<Request: SampleRequest>(_: Request.Type, _ topic: TopicID, _ version: Int16) -> Request {
         let sample = Request.sample("orders", topic, version: version)
+        if var fetch = sample as? ShareFetchRequest {
+            // The first request of a member that wants records.
+            (fetch.memberID, fetch.maxRecords, fetch.forgottenTopicsData) = ("member", 1, [])
+            fetch.topics[0].partitions[0].acknowledgementBatches = []
+            return fetch as? Request ?? sample
+        }
         // Without acknowledgement there is no answer.
         guard var produce = sample as? ProduceRequest else { return sample }
         produce.acks = -1

@@ -36,28 +36,26 @@ extension BrokerShard {
     ) -> Answer.GroupData {
         var answer = Answer.GroupData()
         answer.groupID = group.groupID
-        switch found {
-        case .failure(let code): answer.errorCode = code.rawValue
-        case .success(let states):
-            let asked = group.topics?.map { ($0.topicName, $0.partitions) } ?? topics(in: states, seenBy: client)
-            answer.topics = asked.map { name, indexes in
-                var topic = Answer.TopicData()
-                let isAllowed = allows(client, .describe, .topic, name)
-                (topic.topicName, topic.topicID) = (name, isAllowed ? image.topic(named: name)?.id ?? .zero : .zero)
-                topic.partitions = indexes.map { index in
-                    var partition = Answer.PartitionData()
-                    partition.partitionIndex = index
-                    if !isAllowed { partition.errorCode = ErrorCode.topicAuthorizationFailed.rawValue }
-                    let id = PartitionID(topic: topic.topicID, index: PartitionIndex(index))
-                    guard let state = states[id] else { return partition }
-                    (partition.startOffset, partition.leaderEpoch) = (
-                        state.startOffset.rawValue, state.logEpoch.rawValue
-                    )
-                    partition.lag = ends[id].map(state.lag) ?? -1
-                    return partition
-                }
-                return topic
+        if case .failure(let code) = found { answer.errorCode = code.rawValue }
+        let states = (try? found.get()) ?? [:]
+        let asked = group.topics?.map { ($0.topicName, $0.partitions) } ?? topics(in: states, seenBy: client)
+        answer.topics = asked.map { name, indexes in
+            var topic = Answer.TopicData()
+            let isAllowed = allows(client, .describe, .topic, name)
+            (topic.topicName, topic.topicID) = (name, isAllowed ? image.topic(named: name)?.id ?? .zero : .zero)
+            topic.partitions = indexes.map { index in
+                var partition = Answer.PartitionData()
+                partition.partitionIndex = index
+                if !isAllowed { partition.errorCode = ErrorCode.topicAuthorizationFailed.rawValue }
+                let id = PartitionID(topic: topic.topicID, index: PartitionIndex(index))
+                guard let state = states[id] else { return partition }
+                (partition.startOffset, partition.leaderEpoch) = (
+                    state.startOffset.rawValue, state.logEpoch.rawValue
+                )
+                partition.lag = ends[id].map(state.lag) ?? -1
+                return partition
             }
+            return topic
         }
         return answer
     }
