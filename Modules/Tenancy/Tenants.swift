@@ -132,7 +132,7 @@ extension Draft {
         guard !isValid else { return }
         throw TenancyRefusal.invalid(
             field: field,
-            "has to have 2 to 60 small letters, digits and hyphens\(allowsDots ? " and dots" : ""), and to begin with a letter",
+            "has to have 2 to 60 small letters, digits\(allowsDots ? ", hyphens and dots" : " and hyphens"), and to begin with a letter",
             validValue: NameSuggestion.from(name, keeping: allowsDots ? "-." : "-") ?? example)
     }
 }
