@@ -8,6 +8,7 @@ internal import SchemaRegistry
 package import Tenancy
 internal import Text
 internal import Usage
+internal import WireProtocol
 
 extension SelfService {
     /// A product's contract, from what is in force now. It lacks the schemas that the account may not see.
@@ -31,7 +32,12 @@ extension SelfService {
             (try $0.objectives(of: topic), try $0.role(of: account, in: topic.tenant))
         }
         let registry = try registry(of: topic, for: account)
-        let live = try await registry.environment.topic(topic.name, readers: false)
+        let live: LiveTopic
+        do {
+            live = try await registry.environment.topic(topic.name, readers: false)
+        } catch let error as RPCError where error.code == .notFound {
+            throw TenancyRefusal.conflict("the cluster '\(topic.environment)' has no topic '\(topic.name)' now")
+        }
         var terms = TopicContract(name: topic.name)
         (terms.description, terms.classification) = (topic.description, topic.classification)
         (terms.completeness, terms.freshness) = (objectives?.completeness?.target, objectives?.freshness?.target)
