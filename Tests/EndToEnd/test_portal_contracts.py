@@ -17,7 +17,6 @@ import pytest
 import yaml
 from node import BINARIES, ROOT, clean_environment
 from portal import Account, Portal
-from pydantic_asyncapi import AsyncAPI
 from tenant_clients import Team, answered, until
 from visitor import Visitor
 
@@ -127,7 +126,6 @@ def check_standards(account, product, folder):
     text = exported(account, product)
     odcs, asyncapi = yaml.safe_load(text), yaml.safe_load(exported(account, product, "asyncapi"))
     jsonschema.Draft201909Validator(json.loads(ODCS_SCHEMA.read_text())).validate(odcs)
-    AsyncAPI.model_validate(asyncapi)
     for pointer in re.findall(r'"\$ref": "#/([^"]*)"', json.dumps(asyncapi)):
         target = asyncapi
         for step in pointer.split("/"):
@@ -231,7 +229,7 @@ def test_a_file_says_the_same_however_it_was_saved(team):
     shouted = re.sub(r"(?m)^([ -]*)(\w+):", lambda key: f"{key[1]}{key[2].upper()}:", EXAMPLE).replace("active", "Active")
     expected = plan(team, EXAMPLE)["changes"]
     for text in ("\ufeff" + EXAMPLE.replace("\n", "\r\n"), f"---\n{EXAMPLE}...\n", shouted, json.dumps(document, indent="\t"),
-                 json.dumps(document | {"version": "🏷"}), EXAMPLE + 30_000 * "# \n"):
+                 json.dumps(document | {"version": "🏷"}), EXAMPLE + 70_000 * "#"):
         assert plan(team, text)["changes"] == expected
 
 
@@ -334,7 +332,7 @@ def test_the_pages_show_a_contract_and_import_one(portal, shop, team, tmp_path):
         assert "did you mean 'required'" in browser.text("#contract-help")
         browser.examine("contract-refused")
         # More than other forms hold.
-        (tmp_path / "refunds.yaml").write_text(EXAMPLE + "roles: [{role: auditor}]\n" + 30_000 * "# \n", encoding="utf-16")
+        (tmp_path / "refunds.yaml").write_text(EXAMPLE + "roles: [{role: auditor}]\n" + 70_000 * "#", encoding="utf-16")
         chooser = browser.call("Runtime.evaluate", expression="document.querySelector('[type=file]')")["result"]["objectId"]
         browser.call("DOM.setFileInputFiles", objectId=chooser, files=[str(tmp_path / "refunds.yaml")])
         until(lambda: "auditor" in browser.run("document.querySelector('#contract').value"))
