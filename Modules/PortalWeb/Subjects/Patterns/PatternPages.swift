@@ -55,7 +55,7 @@ extension PortalPages {
             projectsPanel(own), resourcesPanel(of: sample), try await usersPanel(of: pattern),
             removal(of: pattern, visit),
         ]
-        let explanation = Panel("The pattern", [Prose(sample.filled(files.texts[PatternFiles.page] ?? ""), below: 2)])
+        let explanation = Prose(sample.filled(files.texts[PatternFiles.page] ?? ""))
         let main = Stack([explanation, try await discussion(about: .pattern, pattern.name, visit)])
         return .page(PageView(head(of: pattern, visit), at: .patterns, [Stack([main, Stack(side)], as: .two)]))
     }
