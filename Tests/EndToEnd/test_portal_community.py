@@ -129,9 +129,9 @@ def test_a_refusal_names_its_cause(company, change, field, cause):
 def test_an_account_cannot_write_without_end(company):
     # A refused edit counts too, and stores nothing.
     account = company.portal.account()
-    refusal = until(lambda: [
-        answer for _ in range(50) if (answer := account.call("PATCH", "posts/none", {"body": " " * 17_000})).status_code == 429])
-    assert int(refusal[0].headers["retry-after"]) > 0
+    answers = (account.call("PATCH", "posts/none", {"body": ">" * 20}) for _ in range(5_000))
+    count, refusal = next((count, answer) for count, answer in enumerate(answers) if answer.status_code != 422)
+    assert count >= 200 and refusal.status_code == 429 and int(refusal.headers["retry-after"]) > 0
 
 
 def test_the_tool_writes_and_searches(company, tmp_path):
