@@ -30,7 +30,9 @@ extension TableRows {
 
     /// What follows `FROM` in a search; nil if the text has no words. Each is quoted, so none is read as an operator.
     static func match(_ text: String, inTitle: Bool, of kind: String) -> SQL? {
-        let prefixes = text.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }
+        // Swift takes some letters and a quotation mark after them for one character, so the marks go first.
+        let unquoted = String(String.UnicodeScalarView(text.unicodeScalars.map { $0 == "\"" ? " " : $0 }))
+        let prefixes = unquoted.split { !$0.isLetter && !$0.isNumber }.prefix(16).map { "\"\($0)\"*" }
         guard !prefixes.isEmpty else { return nil }
         let (table, query) = (words(of: kind), prefixes.joined(separator: " "))
         return "\(sql: table) WHERE \(sql: table) MATCH \(inTitle ? "title : (\(query))" : query)"

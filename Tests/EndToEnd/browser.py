@@ -46,6 +46,8 @@ class Browser:
         for domain in ("Page", "Runtime", "Log"):
             self.call(f"{domain}.enable")
         self.call("Emulation.setScriptExecutionDisabled", value=not scripts)
+        # A narrow window folds the menu away.
+        self.show(WIDE)
 
     def close(self):
         self.process.kill()

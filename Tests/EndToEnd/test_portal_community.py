@@ -115,7 +115,7 @@ def test_the_search_finds_every_kind_and_puts_names_first(company):
         ("post", title), ("field", company.orders), ("use-case", f"{shop.name}.routing"), ("post", mention)]
     assert hits(stranger, company.orders)[:2] == [("product", company.orders), ("topic", company.orders)]
     assert "pattern" in dict(hits(stranger, "outbox"))
-    assert hits(stranger, '" OR * NEAR(') == hits(stranger, "") == []
+    assert hits(stranger, '" OR * NEAR(') == hits(stranger, '\u0d4e"') == hits(stranger, "") == []
 
 
 @pytest.mark.parametrize(("change", "field", "cause"), [
