@@ -97,7 +97,11 @@ extension StoredRows {
     fileprivate func postIDs(_ query: PostQuery, from start: Int, atMost count: Int, for account: Account) throws
         -> [String]
     {
-        var conditions = [try listsPosts(for: account)]
+        // The narrow conditions come first, so that SQLite need not compute the others for an empty list.
+        var conditions: [RowCondition] = []
+        if let about = query.about {
+            conditions.append(.member("key", is: try resolve(about, for: account).reference.key))
+        }
         switch query.selection {
         case .latest: break
         case .unanswered:
@@ -105,13 +109,12 @@ extension StoredRows {
             conditions.append(.not(.member("state", is: Post.State.answered.rawValue)))
         case .upcoming: conditions.append(.number("startsAt", from: Timestamp.now.rawValue))
         case .pinned: conditions.append(.number("pinnedAt", from: 0))
-        case .hidden: conditions = [account.isPlatformAdmin ? .member("state", is: Post.State.hidden.rawValue) : .never]
+        case .hidden:
+            guard account.isPlatformAdmin else { return [] }
+            conditions.append(.member("state", is: Post.State.hidden.rawValue))
         }
         if let kind = query.kind { conditions.append(.member("type", is: kind.rawValue)) }
-        // The narrowest condition comes first, so that SQLite need not compute the others for a thing without posts.
-        if let about = query.about {
-            conditions.insert(.member("key", is: try resolve(about, for: account).reference.key), at: 0)
-        }
+        if query.selection != .hidden { conditions.append(try listsPosts(for: account)) }
         let wanted = RowCondition.all(conditions)
         guard query.selection == .upcoming else {
             return try rows.ids(Post.kind, where: wanted, in: .descending("activeAt"), from: start, atMost: count)
