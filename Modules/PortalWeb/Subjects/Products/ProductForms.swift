@@ -52,16 +52,21 @@ extension PortalPages {
         let owner = FormField.choice(
             "owner", "Owner", hasOwner ? product.owner : "", help: "Answers for it, and is told if it loses a factor.",
             (hasOwner ? [] : [("", "Nobody of the team")]) + Set(people).sorted().map { ($0, $0) })
-        var topics = try await topicGroup(of: product.tenant, in: product.environment, chosen: product.topics, visit)
+        var groups = [
+            FormView.Group(title: "What is it?", fields: descriptionFields(values) + [owner]),
+            try await topicGroup(of: product.tenant, in: product.environment, chosen: product.topics, visit),
+        ]
         if !details.requests.isEmpty {
-            topics.explanation =
-                "Its readers get each topic that an administrator adds, and lose each that is taken out."
-            let label = "Its readers may also get confidential or personal topics that I add"
-            topics.fields.append(.checkbox("sharesRestricted", label, isOn: false))
+            let label = "They may also read the confidential or personal topics that I add"
+            groups.append(
+                .init(
+                    title: "It has readers",
+                    explanation: "They get each topic that an administrator adds, and lose each that is taken out.",
+                    fields: [.checkbox("sharesRestricted", label, isOn: false)]))
         }
         let form = FormView(
             heading: "", action: ProductTab.settings.path(of: product.name), csrf: visit.session.csrfToken,
-            groups: [.init(title: "What is it?", fields: descriptionFields(values) + [owner]), topics], submit: "Save",
+            groups: groups, submit: "Save",
             isPart: true)
         return productPage(.settings, of: details, Stack([form, endings(details, visit)], as: .two))
     }

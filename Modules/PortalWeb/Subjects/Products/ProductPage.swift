@@ -56,13 +56,14 @@ extension PortalPages {
         sum?.recordsPerHour = activities.reduce(0) { $0 + $1.recordsPerHour }
         sum?.writtenAt = activities.compactMap(\.writtenAt).max()
         let otherCount = details.readingTenants.count { $0 != details.product.tenant }
-        let readers = Fact(fact: "Other teams", figure: "\(otherCount)", meaning: "have read it in 30 days")
+        let readers = Fact(
+            fact: "Read by", figure: Words.count(Int64(otherCount), "other team"), meaning: "in the last 30 days")
         let price = cost.map {
-            Fact(fact: "Reading it all", figure: $0.currency.words($0.ofReading), meaning: "for the last 30 days")
+            Fact(fact: "Cost of reading", figure: $0.currency.words($0.ofReading), meaning: "all records of 30 days")
         }
         return [
             Fact(rateOf: sum), Fact(freshnessOf: sum), sum == nil ? Fact(unknown: readers.fact) : readers,
-            price ?? Fact(unknown: "Reading it all"),
+            price ?? Fact(unknown: "Cost of reading"),
         ]
     }
 
@@ -99,7 +100,8 @@ extension PortalPages {
         }
         return Panel(
             "Who uses it?", text: teams.count > rows.count ? "\(teams.count) teams, among them:" : nil,
-            TableView(["Team"], rows: rows), empty: "No application has read it in the last 30 days.",
+            TableView(["Teams that have read it in 30 days"], rows: rows),
+            empty: "No application has read it in the last 30 days.",
             link: details.role != nil && product.isOffered
                 ? PageLink("All applications, and their access", ProductTab.access.path(of: product.name)) : nil)
     }
