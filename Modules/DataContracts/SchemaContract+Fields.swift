@@ -49,7 +49,7 @@ extension FieldTree {
         let aspects = [
             ("logicalType", kind == actual.kind), ("required", isRequired == actual.isRequired),
             ("description", documentation.words == actual.documentation.words),
-            ("validValues", symbols == actual.symbols),
+            ("validValues", validValues == actual.validValues),
             ("logicalTypeOptions", options.map(\.comparable) == actual.options.map(\.comparable)),
         ]
         if !path.isEmpty, let aspect = aspects.first(where: { !$0.1 }) { return "'\(path)' differs in \(aspect.0)" }

@@ -69,6 +69,7 @@ struct ContractSchemaTests {
                 ##"{"properties":{"next":{"$ref":"#"},"n":{"type":"number","maximum":1.50},"e":{"enum":["a",1]}}}"##
             ),
             (.json, #"{"allOf":[{"properties":{"a":{"type":"array"}}},{"properties":{"b":{"oneOf":[true,{}]}}}]}"#),
+            (.json, #"{"properties":{"day":{"type":"string","format":"date","enum":["2099-12-31"]}}}"#),
             (.protobuf, #"syntax = "proto3"; message M { map<string, M> more = 2; oneof o { int32 a = 3; } }"#),
         ])
     func travelsAsText(format: SchemaFormat, text: String) throws {

@@ -125,6 +125,9 @@ extension FieldTree {
         }
     }
 
+    /// The symbols, unless the field also takes other kinds of values.
+    var validValues: [String] { kind == .string ? symbols : [] }
+
     var options: [JSONMember] {
         optionNames.compactMap { name in keywords.first { $0.name == name } }.filter {
             // Draft 4 has a flag where later drafts and ODCS have the bound.
@@ -136,15 +139,15 @@ extension FieldTree {
     fileprivate func odcsProperty(below outer: [String], _ mask: FieldMask, isItem: Bool = false) -> JSONValue {
         let path = isItem ? outer : outer + [name]
         let inner = children.map { $0.odcsProperty(below: path, mask, isItem: kind == .array) }
-        let validValues: JSONValue = [
-            "metric": "invalidValues", "arguments": ["validValues": .array(symbols.map(JSONValue.string))], "mustBe": 0,
+        let rule: JSONValue = [
+            "metric": "invalidValues", "arguments": ["validValues": .texts(validValues)], "mustBe": 0,
         ]
         return JSONValue(omittingEmpty: [
             "name": isItem ? nil : .string(name), "logicalType": .filled(kind?.rawValue),
             "physicalType": .filled(typeName), "logicalTypeOptions": .object(options),
             "required": isItem && isRequired ? nil : .boolean(isRequired), "description": .filled(documentation),
             "classification": !isItem && mask.hides(field: path) ? "restricted" : nil,
-            "quality": symbols.isEmpty ? nil : [validValues], "properties": kind == .array ? nil : .array(inner),
+            "quality": validValues.isEmpty ? nil : [rule], "properties": kind == .array ? nil : .array(inner),
             "items": kind == .array ? inner.first : nil,
         ])
     }

@@ -51,11 +51,10 @@ extension ODCSReader {
         var found: Set<Int> = []
         for path in try element.text().lowercased().split(whereSeparator: { $0 == "," || $0 == " " }) {
             // Names have dots themselves, so the longest one that begins the path is meant.
-            let matches = elementNames.enumerated().flatMap { index, names in
-                names.filter { "\(path).".hasPrefix("\($0.lowercased()).") }.map { (count: $0.count, index: index) }
-            }
-            if let best = matches.max(by: { $0.count < $1.count }) {
-                found.insert(best.index)
+            let steps = path.split(separator: ".", maxSplits: 20)
+            let names = steps.indices.reversed().map { steps[...$0].joined(separator: ".") }
+            if let index = names.compactMap({ elements[$0] }).first {
+                found.insert(index)
             } else {
                 omit("service levels of '\(path.prefix(60))', which is not under 'schema'", element)
             }

@@ -7,6 +7,8 @@ internal import Text
 extension ODCSReader {
     /// As deep as `FieldTree` follows a schema, so that every contract that the portal writes can be read.
     private static let depthMax = 48
+    /// As many as a topic can have. Each sensitive property is compared with each of them.
+    private static let maskCountMax = 100
     /// The standard leaves the words open. Any word but these calls a field sensitive.
     private static let harmlessWords = ["public", "open", "internal", "none", "unclassified", ""]
     private static let personalWords = ["personal", "personaldata", "pii", "phi"]
@@ -37,7 +39,12 @@ extension ODCSReader {
             members["customProperties"],
             ["classification", "maskedFields", "partitions", "cleanupPolicy", "keySchema", "valueSchema", "withheld"])
         topic.classification = try own["classification"]?.choice()
-        topic.maskedFields = try own["maskedFields"]?.texts()
+        if let masks = own["maskedFields"] {
+            guard masks.items.count <= Self.maskCountMax else {
+                throw masks.refusal("has more than \(Self.maskCountMax) names")
+            }
+            topic.maskedFields = try masks.texts()
+        }
         topic.cleanupPolicy = try own["cleanupPolicy"]?.texts().joined(separator: ",").lowercased()
         topic.isWithheld = own["withheld"] != nil
         if let count = own["partitions"] {
@@ -54,8 +61,8 @@ extension ODCSReader {
             (schema.fields, schema.line) = (root, schema.text == nil ? properties.line : schema.line)
             topic.schemas[.value] = schema
         }
+        for name in [name, topic.name] { elements[name.lowercased()] = contract.topics.count }
         contract.topics.append(topic)
-        elementNames.append([name, topic.name])
     }
 
     private static func schema(_ node: FileNode) throws(ContractRefusal) -> SchemaContract {

@@ -9,6 +9,8 @@ internal import Tenancy
 public struct ODCSReader {
     /// Keys of most parts of a contract, for which the portal has no place.
     static let annotations = ["authoritativeDefinitions", "customProperties"]
+    /// More than the standard has keys.
+    private static let omissionCountMax = 100
     /// Other words than these are in use, since the standard gives only examples. They leave the state as it is.
     private static let states: [String: Product.State] = [
         "proposed": .draft, "draft": .draft, "active": .published, "published": .published, "deprecated": .deprecated,
@@ -20,8 +22,8 @@ public struct ODCSReader {
     public private(set) var omissions: [(name: String, line: Int?)] = []
     /// The line of each key at the top of the file.
     public private(set) var lines: [String: Int] = [:]
-    /// For each topic, the names by which a service level may mean it.
-    var elementNames: [[String]] = []
+    /// The index of each topic, by the names in small letters by which a service level may mean it.
+    var elements: [String: Int] = [:]
 
     public init(_ root: FileNode) throws(ContractRefusal) {
         try Self.checkStandard(of: root)
@@ -96,7 +98,8 @@ public struct ODCSReader {
     // MARK: What is left out
 
     mutating func omit(_ name: String, _ node: FileNode) {
-        if !omissions.contains(where: { $0.name == name }) { omissions.append((name, node.line)) }
+        guard omissions.count < Self.omissionCountMax, !omissions.contains(where: { $0.name == name }) else { return }
+        omissions.append((name, node.line))
     }
 
     mutating func members(of node: FileNode, _ what: String, taking taken: [String], omitting omitted: [String])

@@ -8,8 +8,10 @@ internal import Yams
 /// A contract as text, in YAML or JSON.
 package enum ContractFile {
     package static let byteCountMax = 256 << 10
-    /// More than a file of that size can hold without aliases. It bounds the work that aliases can ask for.
-    private static let valueCountMax = 100_000
+    /// Bounds the work that aliases can ask for. Without them, no file of the allowed size comes to this.
+    private static let expandedByteCountMax = 1 << 20
+    /// What a value counts besides its text, so that empty values are limited too.
+    private static let valueByteCount = 4
 
     package static func odcs(of contract: DataContract) throws -> String { try contract.odcs.yaml() }
     package static func asyncAPI(of contract: DataContract) throws -> String { try contract.asyncAPI.yaml() }
@@ -29,19 +31,21 @@ package enum ContractFile {
             throw ContractRefusal(([error.message] + error.advice).joined(separator: ". "), at: error.line)
         }
         guard let root else { throw ContractRefusal("the file is empty", at: nil) }
-        var valueCount = 0
-        return try ODCSReader(node(root, at: root.mark?.line, &valueCount))
+        var expandedByteCount = 0
+        return try ODCSReader(node(root, at: root.mark?.line, &expandedByteCount))
     }
 
     private static func node(_ yaml: Node, at line: Int?, _ count: inout Int) throws -> FileNode {
-        count += 1
-        guard count <= valueCountMax else {
-            throw ContractRefusal("with its aliases, the file has more than \(valueCountMax) values", at: line)
+        count += valueByteCount + (yaml.scalar?.string.utf8.count ?? 0)
+        guard count <= expandedByteCountMax else {
+            throw ContractRefusal(
+                "with its aliases, the file has more than \(expandedByteCountMax >> 20) MiB", at: line)
         }
         switch yaml {
         case .sequence(let items):
             return FileNode(.list(try items.map { try node($0, at: $0.mark?.line, &count) }), line: line)
         case .mapping(let pairs):
+            count += pairs.reduce(0) { $0 + ($1.key.scalar?.string.utf8.count ?? 0) }
             let members = try pairs.map {
                 ($0.key.scalar?.string ?? "", try node($0.value, at: $0.key.mark?.line, &count))
             }

@@ -41,7 +41,7 @@ struct ContractPlanner {
         let omissions = file.omissions.sorted { $0.line ?? 0 < $1.line ?? 0 }
             .map { omission in omission.name + (omission.line.map { " (line \($0))" } ?? "") }
         guard !omissions.isEmpty else { return }
-        plan.notes.append("The portal does not keep: \(omissions.prefix(50).joined(separator: ", ")).")
+        plan.notes.append("The portal does not keep: \(omissions.joined(separator: ", ")).")
     }
 
     // MARK: Names
