@@ -65,7 +65,8 @@ class Queue:
 @pytest.fixture(scope="module")
 def portal():
     portal = Portal(**{
-        "myelin.usage.interval.ms": 200, "group.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2,
+        "myelin.audit.enable": "true", "myelin.usage.interval.ms": 200,
+        "group.initial.rebalance.delay.ms": 0, "offsets.topic.num.partitions": 2,
         "group.consumer.heartbeat.interval.ms": 100, "group.share.heartbeat.interval.ms": 100})
     yield portal
     portal.close()
@@ -97,7 +98,7 @@ def test_a_key_configures_its_own_groups_within_the_bounds(portal):
     own = {name: entry.value for name, entry in described.result(30).items()
            if entry.source == ConfigSource.GROUP_CONFIG.value}
     assert own == {lock: "20000"}
-    until(lambda: f"{lock}=20000" in portal.node.myelin("audit", "search", "--output", "json").stdout)
+    until(lambda: f"{lock}=20000" in json.dumps(portal.audit()))
 
 
 def test_the_doctor_finds_a_dead_letter_topic_that_takes_no_letters(portal):
@@ -163,10 +164,14 @@ def test_a_group_on_its_way_to_the_consumer_protocol(portal, browser):
     topic, application, group = team.topic("orders", partitions=2), team.application("billing"), f"{team.name}.billing"
     members = []
 
+    def is_settled():
+        counts = {member.poll(0.05) or len(member.assignment()) for member in members}
+        return counts == {2 // len(members)} and tool(portal, "group", "describe", group)["groups"][0]["state"] == "Stable"
+
     def join(settings):
         members.append(Consumer(application.config | {"group.id": group} | settings))
         members[-1].subscribe([topic])
-        until(lambda: {member.poll(0.05) or len(member.assignment()) for member in members} == {2 // len(members)}, 60)
+        until(is_settled, 60)
 
     try:
         join({"client.id": "old", "heartbeat.interval.ms": 100})
