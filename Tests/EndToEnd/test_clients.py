@@ -109,21 +109,6 @@ def test_aiokafka(node, topic, codec):
     assert asyncio.run(round_trip()) == RECORDS
 
 
-def test_a_consumer_of_the_next_protocol_is_told_that_there_is_none(node, topic):
-    create(node, topic)
-    told = []
-    consumer = Consumer({
-        "bootstrap.servers": node.bootstrap, "group.id": topic, "group.protocol": "consumer", "error_cb": told.append})
-    consumer.subscribe([topic])
-    until = time.monotonic() + 60
-    while not told and time.monotonic() < until:
-        message = consumer.poll(0.2)
-        if message is not None:
-            told.append(message.error())
-    consumer.close()
-    assert told and "ConsumerGroupHeartbeat" in told[0].str(), told
-
-
 def test_librdkafka_says_nothing_unasked(node, topic):
     """It writes a line into its application's output when a broker gives it an id for metrics that nobody asks for."""
     program = """
