@@ -4,7 +4,6 @@
 import asyncio
 import subprocess
 import sys
-import time
 
 import pytest
 from confluent_kafka import Consumer, Producer
