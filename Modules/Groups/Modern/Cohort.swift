@@ -84,6 +84,6 @@ struct Cohort: Sendable {
         var steps = Int.max
         defer { budget -= Int.max - steps }
         return pattern.matches(name, steps: &steps)
-            && cluster.mayDescribe(name, as: subscription.principals, from: host)
+            && cluster.mayDescribe(name, as: subscription.principals.map(\.rawValue), from: host)
     }
 }

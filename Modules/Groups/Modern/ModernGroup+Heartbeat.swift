@@ -139,9 +139,10 @@ extension MemberProfile {
         rackID = request.rackID ?? rackID
         rebalanceTimeoutMilliseconds = request.rebalanceTimeoutMilliseconds ?? rebalanceTimeoutMilliseconds
         if let name = request.assignor { assignor = Assignor(rawValue: name) }
-        if let topics = request.topics { subscription.topics = Set(topics) }
+        // Only ASCII can name a topic. Swift would take the Kelvin sign for a `K`, and access rules do not.
+        if let topics = request.topics { subscription.topics = Set(topics.filter { $0.utf8.allSatisfy { $0 < 0x80 } }) }
         if let pattern = request.pattern { subscription.pattern = pattern.isEmpty ? nil : pattern }
-        subscription.principals = subscription.pattern == nil ? [] : request.principals
+        subscription.principals = subscription.pattern == nil ? [] : request.principals.map { PrincipalName($0) }
     }
 }
 

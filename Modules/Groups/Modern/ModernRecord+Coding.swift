@@ -77,7 +77,7 @@ extension MemberProfile {
         writer.writeInt32(rebalanceTimeoutMilliseconds)
         writer.writeTexts(subscription.topics.sorted())
         writer.writeNullableText(subscription.pattern)
-        writer.writeTexts(subscription.principals)
+        writer.writeTexts(subscription.principals.map(\.rawValue))
         writer.writeNullableText(assignor?.rawValue)
         writer.writeInt32(classic?.sessionTimeoutMilliseconds ?? -1)
         writer.writeList(classic?.protocols ?? []) { writer, offered in
@@ -95,7 +95,7 @@ extension MemberProfile {
         rebalanceTimeoutMilliseconds = try reader.readInt32()
         subscription.topics = Set(try reader.readTexts())
         subscription.pattern = try reader.readNullableText(flexible: false)
-        subscription.principals = try reader.readTexts()
+        subscription.principals = try reader.readTexts().map { PrincipalName($0) }
         assignor = try reader.readNullableText(flexible: false).flatMap { Assignor(rawValue: $0) }
         let sessionTimeout = try reader.readInt32()
         let protocols = try reader.readList { reader throws(DecodeError) in

@@ -79,7 +79,12 @@ public struct Subscription: Hashable, Sendable {
     public internal(set) var pattern: String?
     /// The names under which the member logged in, which decide what `pattern` may match. Only the `ClusterView` reads
     /// them. Empty without a pattern.
-    var principals: [String] = []
+    var principals: [PrincipalName] = []
+}
+
+/// Compared byte by byte, as access rules do.
+struct PrincipalName: Name {
+    let rawValue: String
 }
 
 /// How far a member has come towards its target. All lists are sorted.
