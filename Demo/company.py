@@ -75,6 +75,8 @@ class Company:
             call("PUT", f"cost-centres/{code}", {"name": name})
         for name, policy in RETAILER["policies"].items():
             call("PUT", f"policies/{name}", policy)
+        for figure, goal in RETAILER["goals"].items():
+            call("PUT", f"adoption/goals/{figure}", without(goal, "days") | {"by": day(goal["days"])})
 
     def found_team(self, name: str, team: dict[str, Any]) -> None:
         call = self.lead(name).call

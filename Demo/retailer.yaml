@@ -8,6 +8,10 @@ costCentres: {"100": Stores, "200": Supply chain, "300": Finance, "400": Marketi
 policies:
   partitions: {topics: "*", rules: {partitions: 1..12}}
 quota: {producedBytesPerSecond: 1048576, consumedBytesPerSecond: 4194304, partitions: 50}
+goals:
+  links: {target: 12, days: 365, purpose: Each team builds on the data of two others}
+  use-cases: {target: 6, days: 180, purpose: Twice as many use cases in production}
+  owned-topics: {target: 100, days: 90, purpose: No topic without a team}
 
 teams:
   tills:
@@ -121,11 +125,13 @@ useCases:
     description: Print an offer that fits the basket on the receipt.
     stage: idea
     value: {kind: make, amountPerYear: 60000000}
+    effort: large
     applications: []
   inventory.less-waste:
     description: Lower the price of fresh food that will not sell by its date.
     stage: idea
     value: {kind: save, amountPerYear: 35000000}
+    effort: small
     applications: []
 
 posts:
