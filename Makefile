@@ -12,7 +12,7 @@ run: ## Build and start one node, filled with this machine's own package data (A
 
 demo: ## Build and start one node with a made-up retailer whose teams write and read (ARGS="…" passes flags on)
 	@infra/ci/install-dependencies check
-	@infra/local/build myelin-standalone
+	@infra/local/build myelin-standalone myelin
 	@.build/python/bin/python Demo/run $(ARGS)
 
 cluster: ## Build and start three brokers, three controllers and a portal in ./.cluster (ARGS="…" passes flags on)
@@ -43,6 +43,7 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@infra/ci/install-dependencies test
 	@swift build -q -c release
 	@Tests/Torture/run $(ARGS)
+	@[ -n "$(ARGS)" ] || Tests/Torture/groups
 	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
 		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py
 

@@ -32,7 +32,13 @@ class Person:
         self.session.headers["authorization"] = f"Bearer {self.call('POST', 'tokens', login)['token']}"
 
     def call(self, method: str, path: str, body: Any = None) -> Any:
-        answer = self.session.request(method, f"{self.api}/{path}", json=body, timeout=CALL_SECONDS_MAX)
+        deadline = time.monotonic() + CALL_SECONDS_MAX
+        while True:
+            answer = self.session.request(method, f"{self.api}/{path}", json=body, timeout=CALL_SECONDS_MAX)
+            # A portal that has only just started asks its callers to come back.
+            if "retry-after" not in answer.headers or time.monotonic() > deadline:
+                break
+            time.sleep(int(answer.headers["retry-after"]))
         if not answer.ok:
             raise RuntimeError(f"the portal refused {method} {path}: {answer.text}")
         return answer.json() if answer.content else None
