@@ -280,7 +280,7 @@ def test_the_page_opens_its_facts_takes_a_goal_and_prints(company, browser):
     pdf = base64.b64decode(browser.call("Page.printToPDF")["data"])
     if folder := os.environ.get("MYELIN_SCREENSHOTS"):
         Path(folder, "adoption.pdf").write_bytes(pdf)
-    assert len(re.findall(rb"/Type /Page\b", pdf)) <= 3
+    assert len(re.findall(rb"/Type /Page\b", pdf)) in (2, 3, 4)
     browser.click("[href$=validated-topics]")
     assert company.levels in browser.text("tbody tr") and "1 of 2" in browser.text()
     browser.examine("adoption-check")

@@ -33,7 +33,7 @@ private struct AdoptionPage {
                 + "\(TimeText(report.computedAt).exact). Every figure opens the facts behind it.")
         let parts: [(any PageContent)?] = [
             StageLadder(report), tiles(.activeTeams, .links, .products, .useCases), value, goalPanel, network, teams,
-            ReadinessGrid(report.readiness), leadTimes, curve,
+            leadTimes, curve, ReadinessGrid(report.readiness),
         ]
         return PageView(head, at: .adoption, warnings.map { Callout($0, .warning) } + parts)
     }

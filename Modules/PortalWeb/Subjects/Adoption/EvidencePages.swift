@@ -116,10 +116,11 @@ extension PortalPages {
             (values["by"], values["purpose"]) = ("\(goal.due)", goal.purpose)
         }
         let form = goalForm(figure, report, values, visit)
-        let removal = PostButton(
-            csrf: visit.session.csrfToken, label: "Remove the goal", href: .removeGoal(figure.rawValue))
-        return .page(
-            PageView(form.heading, at: .adoption, Stack([Stack([form], as: .columns), goal.map { _ in removal }])))
+        guard goal != nil else { return .page(PageView(form, at: .adoption)) }
+        let removal = ActionView(
+            csrf: visit.session.csrfToken, does: "Remove the goal", consequence: "The figure and its curve stay.",
+            button: "Remove", href: .removeGoal(figure.rawValue), isDanger: true)
+        return .page(PageView(form, beside: removal, at: .adoption))
     }
 
     @Sendable private func setGoal(_ visit: Visit) async throws -> PageAnswer {

@@ -55,7 +55,7 @@ struct Ring {
     /// Where a name stands: above or below its circle, or like a ray that is never upside down.
     func label(_ index: Int) -> (transform: String, anchor: String) {
         let centre = centre(index)
-        if isSmall { return ("translate(\(centre + Point(x: 0, y: centre.y > 1 ? 31 : -31)))", "middle") }
+        if isSmall { return ("translate(\(centre + Point(x: centre.x * 0.12, y: centre.y > 1 ? 31 : -31)))", "middle") }
         let (angle, start) = (degrees(index), centre + centre.unit * 9)
         return (
             "translate(\(start)) rotate(\(Int(angle < 180 ? angle - 90 : angle + 90)))", angle < 180 ? "start" : "end"

@@ -28,7 +28,8 @@ private struct PortfolioPage {
     var view: PageView {
         var head = PageHead(
             heading: "Use cases", mainAction: PageLink("New use case", .newUseCase),
-            intro: "Why teams stream: what each hopes for, beside what it really reads and costs.")
+            intro: "Why teams stream: what each hopes for, beside what it really reads and costs."
+                + (onlooker.seesAllCosts ? "" : " You see only the costs of your own teams."))
         let team = visit.values.filled("team")
         guard !portfolio.all.isEmpty || team != nil else { return PageView(head, at: .useCases, [Self.introduction]) }
         let current = Tab(rawValue: visit.values["show"]) ?? Tab.allCases.first { !useCases($0).isEmpty } ?? .running
@@ -65,7 +66,7 @@ private struct PortfolioPage {
         let priced = portfolio.running.filter { onlooker.seesCosts(of: $0.declared.tenant) }
         let cost = Fact(
             fact: "Cost a year", figure: money(priced.reduce(0) { $0 + $1.cost }.perYear),
-            meaning: priced.count == portfolio.running.count ? "at the pace of the last 30 days" : "of your teams’ ones"
+            meaning: priced.count == portfolio.running.count ? "at the pace of the last 30 days" : "for your own teams"
         )
         return Tiles(
             [Fact(fact: "Hoped value a year", figure: hope(.running), meaning: "of the running use cases")]
@@ -101,7 +102,7 @@ private struct PortfolioPage {
         let cost: TableView.Cell =
             onlooker.seesCosts(of: useCase.declared.tenant)
             ? .init(portfolio.currency.roundWords(useCase.costPerYear), isWarning: useCase.costsMoreThanHoped)
-            : .init("–", note: "for its team")
+            : .init("–")
         return [
             useCase.nameCell, .init("", tags: useCase.tags), useCase.hopeCell(in: portfolio.currency), cost,
             .init(

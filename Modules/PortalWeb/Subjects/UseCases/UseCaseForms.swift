@@ -55,7 +55,7 @@ extension PortalPages {
             csrf: visit.session.csrfToken, does: "Delete the use case",
             consequence: "Its applications and their data stay. To keep it in the portfolio, give it the stage ended.",
             button: "Delete \(useCase.name)", href: .deleteUseCase(useCase.name), isDanger: true)
-        return .page(PageView(form.heading, at: .useCases, Stack([Stack([form], as: .columns), deletion])))
+        return .page(PageView(form, beside: deletion, at: .useCases))
     }
 
     @Sendable private func updateUseCase(_ visit: Visit) async throws -> PageAnswer {
@@ -96,6 +96,16 @@ extension PortalPages {
             groups: [.init(title: "The use case", fields: about), .init(title: "The hope", fields: hope)],
             submit: "Save",
             cancelHref: PagePath(steps: visit.path.steps.dropLast()))
+    }
+}
+
+extension PageView {
+    /// A form that edits a thing, with the action that deletes it.
+    init(_ form: FormView, beside action: ActionView, at place: Place) {
+        var part = form
+        (part.isPart, part.heading, part.intro) = (true, "", nil)
+        let columns = Stack([Stack([part]), Stack([action])], as: .two)
+        self.init(PageHead(heading: form.heading, intro: form.intro ?? ""), at: place, [columns])
     }
 }
 
