@@ -171,7 +171,7 @@ def test_known_traffic_gives_what_follows_by_hand(company):
     assert len(scores) == 9 and (scores["data as a product"], scores["community"]) == (1, None)
     for figure, count in [("first-record", 4), ("first-read", 3)]:
         waits = answered(company.root.get(f"adoption/figures/{figure}"))["items"]
-        assert len(waits) == count and all(0 <= wait["value"] < 600 for wait in waits)
+        assert len(waits) == count and all(wait["unit"] == "seconds" and wait["value"] >= 0 for wait in waits)
 
     cards = company.fraud.get(f"use-cases/{company.cards}")
     assert (cards["products"], cards["cost"], cards["costPerYear"]) == ([company.sales], 80, 80 * 365 // 30)

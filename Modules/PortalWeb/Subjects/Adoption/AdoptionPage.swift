@@ -154,11 +154,11 @@ private struct AdoptionPage {
         let rows = shown.map { team -> [TableView.Cell] in
             let tags = onlooker.tenants.contains(team.tenant) ? [Tag("yours")] : []
             return [
-                .init(team.tenant, href: .team(team.tenant), tags: tags), .init(team.stage.words),
-                .init(team.next ?? "None: this is the last stage."),
+                .init(team.tenant, href: .team(team.tenant), tags: tags),
+                .init(team.stage.words, note: team.next),
             ]
         }
-        guard let table = TableView(columns: [.text("Team"), .text("Stage"), .text("Next step")], rows: rows) else {
+        guard let table = TableView(columns: [.text("Team"), .text("Stage and next step")], rows: rows) else {
             return nil
         }
         let all = PageLink("All \(Words.count(Int64(report.standings.count), "team"))", .figure(.stage))
