@@ -306,7 +306,7 @@ def test_a_group_changes_its_protocol_both_ways_while_a_member_stays(broker, gro
 def test_refusals_say_what_is_wrong(broker, group):
     topic = broker.topic(MEMBERS_MAX)
     for topics, settings, text in [
-        (["^(?!orders).*"], {}, "regular expression"),
+        ([r"^(orders)\1"], {}, "regular expression"),
         ([topic], {"group.remote.assignor": "sticky"}, "assignor"),
     ]:
         refused = group.join(*topics, **settings)
