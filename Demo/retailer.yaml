@@ -3,7 +3,7 @@
 
 administrator: Priya Nair
 # The default prices times this, so that the traffic of a few minutes costs more than a cent.
-priceFactor: 1000
+priceFactor: 10000
 costCentres: {"100": Stores, "200": Supply chain, "300": Finance, "400": Marketing}
 policies:
   partitions: {topics: "*", rules: {partitions: 1..12}}
@@ -17,7 +17,7 @@ teams:
   tills:
     people: [Ann Lee, Tom Berg]
     costCentre: "100"
-    budget: 500000
+    budget: 5000000
     applications: [checkout]
     topics:
       sales:
@@ -30,7 +30,7 @@ teams:
   inventory:
     people: [Omar Haddad, Lena Fischer]
     costCentre: "200"
-    budget: 500000
+    budget: 5000000
     applications: [counter]
     topics:
       stock:
@@ -139,7 +139,7 @@ posts:
     kind: announcement
     title: Welcome to Fernhill Stores, a made-up retailer
     body: |
-      The company, its people and its amounts are made up, and the prices are a thousand times the usual ones.
+      The company, its people and its amounts are made up, and the prices are ten thousand times the usual ones.
       The traffic is real: five teams write and read while you look, and every figure comes from what the broker counts.
 
       Start with the [products](/products), then see [how far the company has come](/adoption).

@@ -41,8 +41,8 @@ extension ClusterEnvironment {
 
 /// Work that grows with a cluster, and that only runs while somebody asks for its result.
 ///
-/// A request begins the work anew. In a small cluster it waits a moment and so gets the present state; in a large one it
-/// gets the previous result.
+/// A request begins the work anew. In a small cluster it waits a moment and so gets the present state; in a large one
+/// it gets the previous result.
 actor Survey<Value: Sendable> {
     /// How long a request waits if there is no recent result to fall back on.
     private static var patience: Duration { .seconds(2) }
