@@ -2,6 +2,7 @@
 """Projects of patterns, downloaded from a secure node and run with nothing but their key."""
 
 import io
+import json
 import subprocess
 import sys
 import time
@@ -45,8 +46,10 @@ class Project:
         zipfile.ZipFile(io.BytesIO(archive.content)).extractall(folder)
         self.team, self.name, self.folder = team, made["name"], folder / made["name"]
         self.config = self.key["clientConfig"] | {"log_level": 0}
-        self.registry = SchemaRegistryClient(
-            self.key["registryConfig"] | {"ssl.ca.location": str(self.folder / "myelin-ca.pem")})
+        self.registry = SchemaRegistryClient({
+            "url": json.loads((self.folder / "client.json").read_text())["registryURL"],
+            "basic.auth.user.info": f"{self.key['name']}:{self.config['sasl.password']}",
+            "ssl.ca.location": str(self.folder / "myelin-ca.pem")})
         self.python = sys.executable
         self.variables = {"PASSWORD": self.config["sasl.password"], "NO_PROXY": "*", "AWS_EC2_METADATA_DISABLED": "true"}
         self.log, self.processes = folder / "log", []

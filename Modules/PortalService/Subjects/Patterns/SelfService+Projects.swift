@@ -12,6 +12,9 @@ internal import Text
 // MARK: Making a project
 
 extension SelfService {
+    /// Longer than pages wait, which can do without the registry's answer. A project cannot.
+    private static let registryPatience = Duration.seconds(20)
+
     /// What the use of a pattern would create. Changes nothing, and throws what `create` would be refused for.
     package func plan(
         _ name: String, of tenant: String, from pattern: String, in environment: String?, by account: Account
@@ -83,7 +86,7 @@ extension SelfService {
         -> Bool
     {
         let subject = schema.part.subject(of: schema.topic)
-        return try await environment.askRegistry {
+        return try await environment.askRegistry(until: .now + Self.registryPatience) {
             guard try await !environment.registry.versionNumbers(of: subject).isEmpty else { return true }
             guard isTopicNew else { return false }
             guard try await environment.registry.check(schema.definition, in: subject).isCompatible else {
@@ -137,7 +140,9 @@ extension SelfService {
         var texts = try await pattern(project.pattern.name).files.texts.mapValues(project.filled)
         texts[PatternFiles.declaration] = nil
         let config = try await environment.clientConfig(of: project.resource(project.pattern.applications[0].name))
-        let registryURL = try await environment.askRegistry { try await environment.registry.url() }
+        let registryURL = try await environment.askRegistry(until: .now + Self.registryPatience) {
+            try await environment.registry.url()
+        }
         let client: JSONValue = [
             "kafka": JSONValue(sorting: config, JSONValue.string), "registryURL": .string(registryURL),
         ]
