@@ -89,7 +89,7 @@ extension ModernGroup {
         if owned != nil || isOverdue { members[memberID]?.silenceConfirmsAt = nil }
         guard isOverdue || !progress.revoking.contains(where: mayRead) else { return }
 
-        // A heartbeat may lack partitions that its client is just accepting. Only the list of a joining member is final.
+        // A heartbeat may lack partitions that its client is just accepting. Only a joining member's list is final.
         let target = Set(progress.target)
         let surplus = progress.assigned.filter { !target.contains($0.partition) }
         let isListed = surplus.contains(where: mayRead)
