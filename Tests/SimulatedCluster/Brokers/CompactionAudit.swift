@@ -47,8 +47,10 @@ final class CompactionAudit {
             guard let last = places[header.nextOffset.rawValue], last < committedCount else {
                 return world.fail("compaction touches only what is committed", context)
             }
-            // What a client has asked to delete may be missing.
-            let isCut = header.baseOffset < reading.offsets.lowerBound
+            // What a client has asked to delete may be missing. A replica that restarts there cuts a filler to fit.
+            let isCut =
+                header.baseOffset < reading.offsets.lowerBound
+                || header.isFiller && header.baseOffset == reading.offsets.lowerBound
             let start = max(header.baseOffset, reading.offsets.lowerBound).rawValue
             let first = (all[...last].lastIndex { $0.base < start } ?? -1) + 1
             guard first <= last || !isCut else { continue }
