@@ -198,10 +198,10 @@ def test_drafts_and_confidential_fields_are_found_by_no_outsider(portal, browser
         assert shown in html and not any(word in html for word in ("merger", "Takeovers", "bonusAmount", "orderId")), page
 
 
-def test_make_publish_ask_for_and_deprecate_a_product_in_a_browser(portal, browser):
+def test_make_publish_and_ask_for_a_product_in_a_browser(portal, browser):
     tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
     (orders, record), refunds = described_topic(tills, "orders"), tills.topic("refunds")
-    successor, scorer = published(tills, "baskets", [described_topic(tills, "baskets")[0]], domain="RETAIL"), fraud.application("scorer")
+    baskets, scorer = published(tills, "baskets", [described_topic(tills, "baskets")[0]], domain="RETAIL"), fraud.application("scorer")
     assert not tills.application("till").write(orders, [record] * 500)
     product = f"{tills.name}.sales"
 
@@ -232,7 +232,7 @@ def test_make_publish_ask_for_and_deprecate_a_product_in_a_browser(portal, brows
 
     browser.sign_in(fraud.account)
     browser.visit("products?domain=retail")
-    assert browser.run("[...document.querySelectorAll('.products h2 a')].map(one => one.innerText)") == [successor, product]
+    assert browser.run("[...document.querySelectorAll('.products h2 a')].map(one => one.innerText)") == [baskets, product]
     browser.click("=All domains")
     browser.examine("products-catalogue")
     browser.click(f"={product}")
@@ -249,17 +249,25 @@ def test_make_publish_ask_for_and_deprecate_a_product_in_a_browser(portal, brows
     scorer.read(orders, 500, "scorer", partition=0)
     browser.reload_until(f"products/{product}", fraud.name)
     browser.examine("products-published")
-    browser.click("=Settings")
+
+
+def test_deprecate_a_product_in_a_browser(portal, browser):
+    tills, fraud = Team(portal, "tills"), Team(portal, "fraud")
+    product, successor = (published(tills, name, [described_topic(tills, name)[0]]) for name in ("sales", "baskets"))
+    scorer = fraud.application("scorer")
+    request = grant(tills, scorer, product)
+    browser.sign_in(tills.account)
+    browser.visit(f"products/{product}/edit")
     browser.click("=Deprecate it", loads=False)
     browser.choose("#until", "2090-06-30")
     browser.fill("#successor", successor)
     browser.examine("products-settings")
-    browser.press("Enter", loads=True)
-    assert "30 June 2090" in browser.text() and f"{scorer.name} has not moved" in browser.text()
+    browser.click("form[action$=deprecate] button")
+    assert "30 June 2090" in browser.wait_for("main", f"{scorer.name} has not moved")
     browser.examine("products-deprecated")
     [notice] = notices(fraud.account, "deprecated")
     assert notice["about"] == product and successor in notice["text"]
-    answered(fraud.account.post(f"{request}/revoke"))
+    answered(fraud.account.post(f"requests/{request}/revoke"))
     until(lambda: not notices(fraud.account, "deprecated"))
     browser.visit("products/gate")
     browser.examine("products-gate")
