@@ -88,9 +88,9 @@ class World:
             assert self.admin.call("PUT", member, {"role": role}).status_code == 204
         self.foreign_topic = self._topic(self.third, self.foreign)
         self.foreign_application = new_key(self.third, self.foreign)["name"]
-        self.foreign_product = self._product(self.third, self.foreign)
-        # So that nobody can delete the tenant.
-        self._topic(self.admin, self.tenant)
+        self.foreign_product = self._product(self.third, self.foreign, self.foreign_topic)
+        # So that nobody can delete the tenant. All its products share this topic, which spares its quota.
+        self.lasting_topic = self._topic(self.admin, self.tenant)
         self.known = {}
 
     def may(self, actor, role, method, path):
@@ -110,10 +110,10 @@ class World:
         assert answer.status_code == 201, answer.text
         return answer.json()["name"]
 
-    def _product(self, account, tenant):
+    def _product(self, account, tenant, topic):
         """A published one, since others do not learn of a draft."""
         assert self.portal.administrator.call("PUT", "product-gate", {"factors": []}).ok
-        wish = {"name": f"p{next(numbers)}", "topics": [self._topic(account, tenant)]}
+        wish = {"name": f"p{next(numbers)}", "topics": [topic]}
         name = account.post(f"tenants/{tenant}/products", wish).json()["name"]
         assert account.post(f"products/{name}/publish").ok
         return name
@@ -198,7 +198,7 @@ class World:
             "application": lambda: new_key(self.admin, self.tenant)["name"],
             "topic": lambda: self._topic(self.admin, self.tenant),
             "group": self._group,
-            "product": lambda: self._product(self.admin, self.tenant),
+            "product": lambda: self._product(self.admin, self.tenant, self.lasting_topic),
             "name": lambda: self._made("use-cases"),
             "pattern": self._pattern,
             "project": lambda: self._made(f"patterns/{self._pattern()}"),
@@ -233,7 +233,10 @@ def body_of(document, operation, world):
         body["applications"] = [world.thing("application", "", "admin")]
     if reference.endswith(("NewProduct", "ProductChange")):
         body = {name: body[name] for name in ("name", "description") if name in body}
-        body["topics"] = [world.thing("topic", "", "admin")]
+        body["topics"] = [world.lasting_topic]
+    if reference.endswith("/Quota"):
+        # The example's 100 are too few for the topics of all later calls.
+        body["partitions"] = 1_000
     if reference.endswith("Deprecation"):
         body = {"until": "2099-12-31"}
     if "about" in body:
