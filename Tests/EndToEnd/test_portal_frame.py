@@ -147,8 +147,9 @@ def words_given_up(markup):
 def test_one_word_stands_for_one_thing(site):
     # The help and the audit log quote the names that the API has.
     texts = {path + " " + person: text for (person, path), text in site.items() if path not in ("/help", "/admin/audit")}
-    # In the community an event is a meeting.
-    texts = {name: re.sub(r"\bEvents?\b", "", text) if name.startswith(("/community", "/posts")) else text for name, text in texts.items()}
+    # In the community an event is a meeting, and in a pattern the business fact that a record tells of.
+    with_events = ("/community", "/posts", "/patterns", "/search")
+    texts = {name: re.sub(r"\b[Ee]vents?\b", "", text) if name.startswith(with_events) else text for name, text in texts.items()}
     texts |= {file.name: file.read_text() for file in TEMPLATES.rglob("Templates/*.mustache")}
     assert words_given_up("<p>Send an <b>event</b></p><pre>message</pre>") == ["Send an event"]
     found = [f"{name}: {words}" for name, text in texts.items() for words in words_given_up(text)]
