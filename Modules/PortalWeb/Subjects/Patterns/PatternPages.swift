@@ -74,7 +74,7 @@ extension PortalPages {
             title: "Files", text: "Your download has your own names in place of TEAM and NAME.",
             table: TableView(["File", "Size"], rows: rows))
         let file = Panel(shown, [CodeBlock(Project.sample(of: pattern).filled(files.texts[shown] ?? ""))])
-        return .page(PageView(head(of: pattern, visit), at: .patterns, [Stack([file, list], as: .two)]))
+        return .page(PageView(head(of: pattern, visit), at: .patterns, [list, file]))
     }
 
     private func head(of pattern: Pattern, _ visit: Visit) -> PageHead {
