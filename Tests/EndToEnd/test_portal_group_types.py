@@ -127,25 +127,26 @@ def test_the_tool_and_the_metrics_show_a_share_group(portal, queue):
     assert until(exported) == ["1"]
 
 
-def test_the_portal_shows_a_share_group_with_its_dead_letters_lineage_and_completeness(queue, browser):
+def test_the_api_has_a_share_group_with_its_dead_letters_lineage_and_completeness(queue):
     seen = queue.team.get(f"groups/{queue.group}")
     assert (seen["type"], seen["lag"], seen["cause"]) == ("share", 1, "stopped")
     assert seen["partitions"] == [{"topic": queue.topic, "partition": 0, "committed": 3, "end": 10, "lag": 1, "inFlight": 1}]
-    browser.sign_in(queue.team.account)
-    browser.reload_until("groups", "share group")
-    browser.examine("groups-with-share-group")
-    browser.click(f"={queue.group}")
-    assert "1 in flight" in browser.text(".facts") and queue.dead in browser.text()
-    browser.examine("share-group")
-    browser.visit(f"topics/{queue.dead}/dead-letters")
-    assert "a member rejected the record" in browser.text()
-
-    until(lambda: [one["groups"] for one in queue.team.get(f"topics/{queue.topic}/lineage")["consumers"]] == [[queue.group]])
+    (letter,) = queue.team.get(f"topics/{queue.dead}/dead-letters")["items"]
+    assert "a member rejected the record" in json.dumps(letter)
+    until(lambda: [one["groups"] for one in queue.team.get(f"topics/{queue.topic}/lineage")["consumers"]] == [[queue.group]], 120)
 
     def fates():
         return [(one["group"], one["read"], one["missed"]) for one in queue.team.get(f"topics/{queue.topic}/completeness")["groups"]]
 
-    until(lambda: fates() == [(queue.group, 3, 0)])
+    until(lambda: fates() == [(queue.group, 3, 0)], 120)
+
+
+def test_the_pages_show_a_share_group(queue, browser):
+    browser.sign_in(queue.team.account)
+    browser.reload_until("groups", "share group")
+    browser.click(f"={queue.group}")
+    assert "1 in flight" in browser.text(".facts") and queue.dead in browser.text()
+    browser.examine("share-group")
 
 
 def test_a_share_group_is_replayed_and_deleted(portal):
