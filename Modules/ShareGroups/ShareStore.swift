@@ -52,7 +52,7 @@ public struct ShareStore: Sendable {
     private var lastTicket = AppendTicket(0)
     private var lastLease: Lease
 
-    /// - Parameter epoch: The leader epoch of the store's own partition, which keeps its leases apart from earlier ones.
+    /// - Parameter epoch: The leader epoch of the store's own partition. It tells its leases from earlier ones.
     public init(epoch: LeaderEpoch, countMax: Int) {
         self.countMax = countMax
         lastLease = Lease(Int64(epoch.rawValue) << 32)

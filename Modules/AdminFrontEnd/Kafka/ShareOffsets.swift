@@ -20,7 +20,7 @@ extension BrokerShard {
         }
     }
 
-    /// Has a group without members go on at `starts`, and creates it if necessary. `reply` gets nil when that is durable.
+    /// Has a group without members go on at `starts`, creating it if necessary. `reply` gets nil once it is durable.
     func setShareOffsets(_ starts: [PartitionID: Offset], of group: GroupID, reply: @escaping (ErrorCode?) -> Void) {
         guard image.allowsNewGroups else { return reply(.unsupportedVersion) }
         askGroup(group, .createShareGroup(group)) { [self] answer in
