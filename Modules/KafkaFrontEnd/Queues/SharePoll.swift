@@ -40,10 +40,11 @@ final class SharePoll {
     init(_ request: ShareFetchRequest, in session: OpenShareSession, _ context: RequestContext, on shard: BrokerShard) {
         (self.shard, self.context, self.session) = (shard, context, session)
         securityGeneration = shard.kafka.securityGeneration
+        let wantsRecords = !request.isRenewAck && request.maxBytes > 0
         terms = ShareWatch.Terms(
             group: session.name.group, session: session.state.id, client: context.connection.client,
             appetite: Appetite(
-                recordCount: request.isRenewAck ? 0 : Int64(request.maxRecords), isExact: request.shareAcquireMode == 1),
+                recordCount: wantsRecords ? Int64(request.maxRecords) : 0, isExact: request.shareAcquireMode == 1),
             byteCountMax: shard.fetchByteCountMax(asked: request.maxBytes, context))
         // As in Kafka, the first response of a session names all its partitions, and later ones those with news.
         guard request.shareSessionEpoch == ShareSession.openingEpoch else { return }
