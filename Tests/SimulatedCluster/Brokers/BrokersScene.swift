@@ -294,11 +294,11 @@ package final class BrokersScene: Scene, ControllerHost {
     }
 
     private func createTopics() {
-        guard image.brokers().count(where: \.isActive) >= ids.count else { return }
         if let settings = queues?.missingSettings {
             _ = submit(settings)
             return
         }
+        guard image.brokers().count(where: \.isActive) >= ids.count else { return }
         // Clocks of brokers jump.
         let anyTime = NewTopic.Config(name: "message.timestamp.after.max.ms", value: "1000000000000")
         let configs = [.init(name: "cleanup.policy", value: has(.compaction) ? "compact,delete" : "delete"), anyTime]
