@@ -8,6 +8,8 @@ public struct TopicChanges: Sendable {
     public private(set) var sentences: [String] = []
     /// The changes that lose records or show people more.
     public private(set) var warnings: [String] = []
+    /// What the contract says, and the changes do not bring about.
+    public private(set) var notes: [String] = []
     public private(set) var edit = TopicEdit()
     /// Both objectives as they will be; nil if neither changes.
     public private(set) var objectives: (completeness: CompletenessTarget?, freshness: FreshnessTarget?)?
@@ -48,11 +50,20 @@ public struct TopicChanges: Sendable {
         var masks = wanted.maskedFields ?? oldMasks
         let mask = FieldMask(masks)
         masks += wanted.sensitiveFields.map(\.path).filter { !mask.hides(field: $0) }.map { $0.joined(separator: ".") }
+        note(wanted.harmlessFields, hiddenBy: FieldMask(masks))
         guard masks != oldMasks else { return }
         edit.maskedFields = masks
         sentences.append("Mask \(masks.isEmpty ? "nothing" : masks.joined(separator: ", ")) in \(name).")
         let ended = oldMasks.filter { !masks.contains($0) }
         if !ended.isEmpty { warnings.append("Pages will show \(ended.joined(separator: ", ")) of \(name).") }
+    }
+
+    private mutating func note(_ harmlessFields: [[String]], hiddenBy mask: FieldMask) {
+        let hidden = harmlessFields.filter { mask.hides(field: $0) }.map { $0.joined(separator: ".") }
+        guard !hidden.isEmpty else { return }
+        notes.append(
+            "The mask stays on \(hidden.joined(separator: ", ")) of \(name). "
+                + "To end a mask, list those that remain in the topic’s custom property 'maskedFields'.")
     }
 
     private mutating func compareStorage(from present: TopicContract?, to wanted: TopicContract) throws(ContractRefusal)

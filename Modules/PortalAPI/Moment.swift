@@ -7,6 +7,9 @@ internal import Usage
 /// A point in time in ISO 8601: `2027-12-31`, `2027-12-31T18:00` or `2027-12-31T18:00:00+01:00`. A date alone means the
 /// end of that day, and a time without a zone is UTC.
 package struct Moment: Codable, Hashable, Sendable {
+    /// Describes the `DecodingError` for a text that is no moment.
+    package static let refusal = "is not a date of the calendar, written as year-month-day"
+
     package let timestamp: Timestamp
 
     package init(_ timestamp: Timestamp) { self.timestamp = timestamp }
@@ -24,7 +27,7 @@ package struct Moment: Codable, Hashable, Sendable {
     package init(from decoder: any Decoder) throws {
         let container = try decoder.singleValueContainer()
         guard let moment = Moment(try container.decode(String.self)) else {
-            throw DecodingError.dataCorruptedError(in: container, debugDescription: "is not a date")
+            throw DecodingError.dataCorruptedError(in: container, debugDescription: Self.refusal)
         }
         self = moment
     }

@@ -26,6 +26,7 @@ struct MoneyTests {
             (".", "not a valid"), ("-5", "not a valid"), ("120 USD", "not a valid"), ("$120", "not a valid"),
             ("1,20,0", "not a valid"), ("12 50", "not a valid"), ("1,200.000,5", "not a valid"), ("1e3", "not a valid"),
             ("1\u{301}", "not a valid"), ("99999999999999999999", "too large"),
+            ("250,000", "write 250000 or 250.00"), ("12.345", "write 12345 or an amount with at most 2 decimal places"),
         ])
     func refusals(text: String, cause: String) {
         let failure = #expect(throws: Failure.self) { try euro.amount(text) }

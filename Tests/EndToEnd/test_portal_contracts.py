@@ -215,6 +215,8 @@ def test_the_example_of_the_manual_makes_a_product(team, form, tmp_path):
     assert details["live"]["settings"]["retention.ms"] == str(30 * 86_400_000)
     assert team.get(f"topics/{topic}/objectives")["freshness"]["lagMinutes"] == 5
     assert plan(team, text)["changes"] == []
+    opened = plan(team, text.replace("classification: personal", "classification: public"))
+    assert opened["changes"] == [] and f"The mask stays on customer.email of {topic}." in " ".join(opened["notes"])
     # What was written as properties stays so, and can be edited as such.
     odcs, _ = check_standards(team.account, done["product"], tmp_path)
     assert "text" not in by_name(odcs["schema"][0]["customProperties"], "property")["valueSchema"]["value"]

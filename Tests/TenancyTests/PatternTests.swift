@@ -74,7 +74,10 @@ struct PatternTests {
     @Test("a new project takes over no topic, and needs a developer")
     mutating func refusals() throws {
         let pattern = try put()
-        #expect(throws: TenancyRefusal.alreadyExists("topic", name: "pay.orders")) { try use(pattern, as: "orders") }
+        let taken = TenancyRefusal.conflict(
+            "there is topic 'pay.orders' already, and a new project takes over none: "
+                + "choose another name, or first delete the topic with its records")
+        #expect(throws: taken) { try use(pattern, as: "orders") }
         #expect(throws: TenancyRefusal.alreadyExists("application", name: "pay.bill")) { try use(pattern, as: "bill") }
         #expect(throws: TenancyRefusal.self) { try use(pattern, as: "work", by: .viewer) }
         #expect(try world.rows.find(OwnedTopic.self, "production/pay.bill") == nil)

@@ -23,6 +23,27 @@ struct ProductAccessTests {
         #expect(try world.notices(.productChanged, for: .stranger).count == 1)
     }
 
+    @Test("the notice of a lost topic stays when the product loses another")
+    mutating func twoLosses() throws {
+        try world.setTopics(["orders", "refunds"])
+        for name in ["pay.orders", "pay.refunds"] { try world.see(name, id: nil) }
+        for person in [TenancyWorld.Person.developer, .stranger] {
+            let texts = try world.notices(.productChanged, for: person).joined()
+            #expect(texts.contains("no longer has pay.orders.") && texts.contains("no longer has pay.refunds."))
+        }
+    }
+
+    @Test("a product that has lost all its topics takes no new reader")
+    mutating func nothingToRead() throws {
+        try world.act(as: .admin) { try $0.revoke("sales", reason: nil, by: $1) }
+        try world.see("pay.orders", id: nil)
+        #expect(throws: TenancyRefusal.conflict("product 'pay.sales' has no topics, so there is nothing to read")) {
+            try world.grantProduct(id: "empty")
+        }
+        try world.setTopics(["refunds"])
+        try world.grantProduct(id: "filled")
+    }
+
     @Test("only an administrator adds a topic for readers, and a confidential one only with a confirmation")
     mutating func sharing() throws {
         #expect(throws: TenancyRefusal.self) { try world.setTopics(["orders", "refunds"], as: .developer) }

@@ -137,6 +137,27 @@ struct ProductTests {
         #expect(try world.notices(.productDeprecated, for: .stranger).isEmpty)
     }
 
+    @Test(
+        "the refusal of a successor names its cause",
+        arguments: [
+            ("nothing", "names no product of the catalogue"), ("sales", "cannot be the product itself"),
+            ("new", "has to be published, and 'pay.new' is a draft"),
+        ])
+    mutating func successors(name: String, rule: String) throws {
+        _ = try draft(ProductEdit())
+        #expect(throws: TenancyRefusal.invalid(field: "successor", rule, validValue: "")) {
+            try deprecate(successor: name)
+        }
+    }
+
+    @Test("a retired product keeps its name")
+    mutating func retiredName() throws {
+        try world.act(as: .developer) { try $0.retireProduct("pay.sales", by: $1) }
+        #expect(throws: TenancyRefusal.conflict("product 'pay.sales' is retired, and keeps its name: choose another")) {
+            try world.publish("sales", topics: ["orders"])
+        }
+    }
+
     @Test("at its end a product is retired, and access to it ends")
     mutating func end() throws {
         try deprecate()

@@ -10,7 +10,7 @@ extension ODCSReader {
     /// As many as a topic can have. Each sensitive property is compared with each of them.
     private static let maskCountMax = 100
     /// The standard leaves the words open. Any word but these calls a field sensitive.
-    private static let harmlessWords = ["public", "open", "internal", "none", "unclassified", ""]
+    private static let harmlessWords = ["public", "open", "internal", "none", "unclassified"]
     private static let personalWords = ["personal", "personaldata", "pii", "phi"]
     private static let omittedOfElements = ["id", "businessName", "tags", "relationships", "authoritativeDefinitions"]
     private static let omittedOfProperties =
@@ -122,8 +122,12 @@ extension ODCSReader {
         var field = FieldTree(try members["logicalType"]?.choice(), typeName: try members["physicalType"]?.text() ?? "")
         field.isRequired = try members["required"]?.boolean() ?? isRequired
         field.documentation = try members["description"]?.verbatim() ?? ""
-        if let word = try members["classification"]?.text().folded, !Self.harmlessWords.contains(word) {
-            topic.sensitiveFields.append((path, Self.personalWords.contains(word) ? .personal : .confidential))
+        if let word = try members["classification"]?.text().folded, !word.isEmpty {
+            if Self.harmlessWords.contains(word) {
+                topic.harmlessFields.append(path)
+            } else {
+                topic.sensitiveFields.append((path, Self.personalWords.contains(word) ? .personal : .confidential))
+            }
         }
         for (key, kind) in [("properties", FieldTree.Kind.object), ("items", .array)] {
             guard let inner = members[key] else { continue }

@@ -42,6 +42,9 @@ struct BodyReader<Body: APIBody>: Sendable {
             return try JSONDecoder().decode(Body.self, from: Data(bytes))
         } catch DecodingError.dataCorrupted(let context), DecodingError.typeMismatch(_, let context) {
             let field = context.codingPath.map(\.stringValue).joined(separator: ".")
+            if context.debugDescription == Moment.refusal {
+                throw Problem(field: field, Moment.refusal, validValue: "2099-12-31")
+            }
             throw Problem(field: field, "cannot be read", validValue: example(field))
         }
     }

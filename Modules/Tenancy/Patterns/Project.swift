@@ -73,6 +73,12 @@ extension Draft {
         if own.contains(where: { Project(of: $0, from: project.pattern) == nil }) {
             throw TenancyRefusal.alreadyExists("project", name: project.fullName)
         }
+        for plan in topics where own.isEmpty {
+            guard try find(OwnedTopic.self, OwnedTopic.id(environment, plan.name)) != nil else { continue }
+            throw TenancyRefusal.conflict(
+                "there is topic '\(plan.name)' already, and a new project takes over none: "
+                    + "choose another name, or first delete the topic with its records")
+        }
         var parts = Project.Parts()
         for plan in topics {
             let kept = own.isEmpty ? nil : try find(OwnedTopic.self, OwnedTopic.id(environment, plan.name))

@@ -62,7 +62,7 @@ extension Draft {
         guard product.isOffered else { return }
         let text = "\(product.lossText(topics)) It was deleted or given to another team."
         try announce(
-            product.notice(.productChanged, key: product.changeKey, to: try audience(ofOwnerOf: product), text))
+            product.notice(.productChanged, key: product.lossKey(topics), to: try audience(ofOwnerOf: product), text))
     }
 
     /// Tells the teams that had one of these topics through the product.
@@ -71,7 +71,7 @@ extension Draft {
         let approved = try liveRequests(for: product).filter { $0.state == .approved }
         let text = "\(product.lossText(topics)) Access to the product no longer covers it."
         for tenant in Set(approved.map(\.tenant)).sorted() {
-            try announce(product.notice(.productChanged, key: product.changeKey, to: .team(tenant), text))
+            try announce(product.notice(.productChanged, key: product.lossKey(topics), to: .team(tenant), text))
         }
     }
 
@@ -102,6 +102,11 @@ extension Product {
     fileprivate var weakeningKey: String { "product/\(name)/factors" }
     fileprivate var deprecationKey: String { "product/\(name)/deprecation" }
     fileprivate var changeKey: String { "product/\(name)/change" }
+
+    /// Each loss has its own key, so that its notice does not replace that of an earlier one.
+    fileprivate func lossKey(_ topics: [String]) -> String {
+        "product/\(name)/loss/\(CRC32C.checksum(of: Array(topics.joined(separator: ",").utf8)))"
+    }
 
     fileprivate func lossText(_ topics: [String]) -> String { "\(name) no longer has \(topics.listed(atMost: 10))." }
 

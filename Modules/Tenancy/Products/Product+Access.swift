@@ -26,6 +26,9 @@ extension Draft {
             throw TenancyRefusal.conflict(
                 "product '\(name)' is \(product.state == .draft ? "not published" : product.state.rawValue)\(advice)")
         }
+        guard !product.topics.isEmpty || granted != nil else {
+            throw TenancyRefusal.conflict("product '\(name)' has no topics, so there is nothing to read")
+        }
         return try open(
             access, of: application, decidedBy: product.tenant, extending: granted,
             beside: try request(like: access, .open), purpose: purpose, by: account)

@@ -33,8 +33,9 @@ extension Draft {
         let product = Product(
             name: "\(tenant).\(name)", tenant: tenant, environment: environment, owner: account.email, ownerSince: now,
             createdBy: account.email, createdAt: now)
-        guard try find(Product.self, product.id) == nil else {
-            throw TenancyRefusal.alreadyExists("product", name: product.name)
+        if let namesake = try find(Product.self, product.id) {
+            guard namesake.state == .retired else { throw TenancyRefusal.alreadyExists("product", name: product.name) }
+            throw TenancyRefusal.conflict("product '\(product.name)' is retired, and keeps its name: choose another")
         }
         return try apply(edit, to: product, by: account)
     }

@@ -66,13 +66,7 @@ extension Draft {
     ) throws -> Product {
         var product = try offeredProduct(name, endedBy: account)
         guard end > now else { throw TenancyRefusal.invalid(field: "until", "is in the past", validValue: "") }
-        product.successor = try successor.map { typed in
-            let found = try find(Product.self, typed) ?? find(Product.self, "\(product.tenant).\(typed)")
-            guard let found, found.state == .published, found.name != name else {
-                throw TenancyRefusal.invalid(field: "successor", "has to be another published product", validValue: "")
-            }
-            return found.name
-        }
+        product.successor = try successor.map { try checked(successor: $0, of: product) }
         (product.state, product.deprecatedAt, product.endsAt) = (.deprecated, now, end)
         put(product)
         return product
@@ -108,6 +102,22 @@ extension Draft {
             }
             try forget(product)
         }
+    }
+
+    /// - Returns: The full name.
+    private func checked(successor typed: String, of product: Product) throws -> String {
+        func refusal(_ rule: String) -> TenancyRefusal { .invalid(field: "successor", rule, validValue: "") }
+        let found = try find(Product.self, typed) ?? find(Product.self, "\(product.tenant).\(typed)")
+        // The refusal must not give away another tenant's draft.
+        guard let found, found.state != .draft || found.tenant == product.tenant else {
+            throw refusal("names no product of the catalogue")
+        }
+        guard found.name != product.name else { throw refusal("cannot be the product itself") }
+        guard found.state == .published else {
+            let state = found.state == .draft ? "a draft" : found.state.rawValue
+            throw refusal("has to be published, and '\(found.name)' is \(state)")
+        }
+        return found.name
     }
 
     private func checkGate(for product: Product, lacking gaps: [FactorGap]) throws {

@@ -39,8 +39,8 @@ package struct Money: Sendable {
             (fraction, _) = (groups.removeLast(), marks.removeLast())
             let isPlainDecimal = last == "." && minorDigits >= 3
             if marks.isEmpty, !isPlainDecimal, Self.areThousands([groups[0], fraction]) {
-                throw Failure.usage(
-                    "'\(text)' is ambiguous: write \(groups[0])\(fraction) or \(groups[0]).\(fraction)0")
+                let small = spelling(of: groups[0], fraction) ?? "an amount with at most \(minorDigits) decimal places"
+                throw Failure.usage("'\(text)' is ambiguous: write \(groups[0])\(fraction) or \(small)")
             }
         }
         let isGrouped = Set(marks).count == 1 && ".,'’ ".contains(marks[0]) && Self.areThousands(groups)
@@ -55,6 +55,12 @@ package struct Money: Sendable {
             throw Failure.usage("'\(text)' is too large")
         }
         return amount
+    }
+
+    /// A decimal number as `amount` takes it; nil if the currency has too few decimal places for it.
+    private func spelling(of whole: Substring, _ fraction: Substring) -> String? {
+        guard fraction.dropFirst(minorDigits).allSatisfy({ $0 == "0" }) else { return nil }
+        return minorDigits > 0 ? "\(whole).\(fraction.prefix(minorDigits))" : String(whole)
     }
 
     private static func areThousands(_ groups: [Substring]) -> Bool {

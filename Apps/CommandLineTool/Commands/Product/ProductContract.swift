@@ -81,6 +81,10 @@ struct ProductImport: ParsableCommand, PortalCommand {
             // Editors and pipelines link `file:line`.
             let cause = failure.message.trimmingPrefix("'contract'")
             throw Failure.usage("\(contract.name):\(cause.trimmingPrefix(" line "))")
+        } catch let failure as Failure where tenant == nil && failure.message.hasPrefix("there is no tenant ") {
+            throw Failure.usage(
+                "you are no member of the tenant that \(contract.name) names",
+                advice: ["To import it into a tenant of yours, add --tenant NAME"])
         }
     }
 }

@@ -23,6 +23,7 @@ extension ContractPlanner {
         try await ContractRefusal.locating(at: topic.line, "topic \(name)") { try await check(steps) }
         plan.changes += changes.sentences
         plan.warnings += changes.warnings
+        plan.notes += changes.notes
         plan.steps += steps.map { ($0, topic.line) }
         if topic.isWithheld {
             plan.notes.append("The file lacks the schemas and masks of \(name): they were withheld.")

@@ -61,9 +61,10 @@ extension PortalPages {
         let path = ProductTab.access.path(of: product.name)
         let granted = Set(details.requests.filter { $0.state == .approved }.compactMap(\.application))
         let applications = try await service.applications(in: product.environment, ofTenantsOf: visit.account)
-            .filter { $0.tenant != product.tenant && (product.state == .published || granted.contains($0.user)) }
+            .filter { $0.tenant != product.tenant && (product.takesReaders || granted.contains($0.user)) }
         if applications.isEmpty {
             guard product.state == .published else { return Callout("Only a published product gets new readers.") }
+            guard product.takesReaders else { return Callout("It has no topics, so there is nothing to read.") }
             guard details.role == nil else { return Callout("The applications of \(product.tenant) need not ask.") }
             return firstApplicationPanel(in: product.environment, returningTo: path)
         }

@@ -29,6 +29,17 @@ enum ProductTab: String, CaseIterable, Sendable {
     }
 }
 
+extension Product {
+    var takesReaders: Bool { state == .published && !topics.isEmpty }
+}
+
+extension ProductDetails {
+    /// The newest such request of the account's teams. Nil for the product's own members, who see those of all teams.
+    func ownRequest(_ state: ApprovalRequest.State) -> ApprovalRequest? {
+        role == nil ? requests.first(where: { $0.state == state }) : nil
+    }
+}
+
 /// What a product's page says between its name and its tabs.
 struct ProductIntro: PageContent {
     static let template = Template("product-intro", PackageResources.product_intro_mustache)
@@ -62,8 +73,9 @@ extension PortalPages {
             heading: product.name,
             tags: product.stateTags + tags(in: product.environment).map { Tag($0) } + restricted.map { Tag($0) },
             below: intro(details).html, tabs: tabs.count > 1 ? tabs : [])
-        if product.state == .published, tab == .overview || tab == .contract {
-            head.mainAction = PageLink("Ask for access", ProductTab.access.path(of: product.name))
+        if product.takesReaders, tab == .overview || tab == .contract {
+            let waiting = details.ownRequest(.open).map { PageLink("See your open request", .request($0.id)) }
+            head.mainAction = waiting ?? PageLink("Ask for access", ProductTab.access.path(of: product.name))
         }
         return .page(PageView(head, at: .products, [content]))
     }

@@ -41,7 +41,7 @@ extension PortalPages {
         }
         let contents = Panel("What is in it?", text: topics.isEmpty ? "It has no topics." : nil, topics)
         let side = Stack([
-            usersPanel(details), costPanel(cost), product.state == .published ? startPanel(details) : nil,
+            usersPanel(details), costPanel(cost), product.takesReaders ? startPanel(details) : nil,
         ])
         let parts: [(any PageContent)?] = [
             Tiles(signsOfLife(details, cost)), movePanel(details), factorRow(details, visit),
@@ -121,13 +121,15 @@ extension PortalPages {
         let product = details.product
         let first = details.topics.first.map { href($0.topic) }
         let access = ProductTab.access.path(of: product.name)
-        let isGranted = details.role == nil && details.requests.contains { $0.state == .approved }
+        var progress: [Tag] = []
+        if details.ownRequest(.approved) != nil { progress.append(Tag("granted", .good)) }
+        if details.ownRequest(.open) != nil { progress.append(Tag("waits for a decision", .warning)) }
         let steps: [(String, TableView.Cell)] = [
             (
                 "1",
                 .init(
                     "Ask for access", note: "One approval covers all its topics, also later ones.", href: access,
-                    tags: isGranted ? [Tag("granted", .good)] : [])
+                    tags: progress)
             ),
             ("2", .init("Copy a program", note: "Each topic’s page has one in five languages.", href: first)),
             (
