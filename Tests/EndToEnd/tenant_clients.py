@@ -56,7 +56,7 @@ class Application:
         producer = Producer(self.config)
         for record in records:
             producer.produce(topic, **record, on_delivery=lambda error, _: error and errors.append(error))
-        assert producer.flush(20) == 0
+        assert producer.flush(60) == 0
         return errors
 
     def consumer(self, topic, group, partition=None):

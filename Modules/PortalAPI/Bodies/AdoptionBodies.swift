@@ -113,7 +113,7 @@ extension AdoptionView {
         months: [MonthView(month: .example, figures: [.example], readinessPercent: 60, cost: 41_000)],
         currency: .dollar, minorDigits: 2, cost: 41_000, useCaseCost: 12_000,
         warnings: ["All usage of 'test' is missing: its cluster does not answer."])
-    package static let schemaName = "Adoption"
+    package static let schemaName = "AdoptionReport"
 }
 
 package struct FigureView: APIBody {

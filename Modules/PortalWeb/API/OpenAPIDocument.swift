@@ -125,7 +125,7 @@ extension Route {
         var problems: [HTTPTypes.HTTPResponse.Status] = []
         if body != nil { problems += [.badRequest, .contentTooLarge, .unsupportedMediaType] }
         if access != .anybody || body != nil { problems += [.unauthorized, .forbidden] }
-        if path.contains("{") || !query.isEmpty { problems.append(.notFound) }
+        if path.contains("{") || !query.isEmpty || body != nil { problems.append(.notFound) }
         if method != .get { problems.append(.conflict) }
         if isVersioned { problems.append(.preconditionFailed) }
         if method != .get || !query.isEmpty || path.contains("{month}") { problems.append(.unprocessableContent) }
