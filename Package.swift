@@ -138,6 +138,7 @@ let modules: [Target] = [
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
+    module("ObjectStorage", .off, ["Primitives", "Text", "Cryptography", "Transport", "HTTPCalls"]),
     module("Markdown", .on, ["CMarkdown"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
@@ -371,6 +372,7 @@ let unitTests: [Target] = [
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
+    tests("ObjectStorage", ["Text", "Cryptography", "HTTPCalls", "ObjectStorage"]),
     tests("Markdown", ["Markdown"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Dispatch
+internal import Glibc
+
+/// Keeps each object as a file below one folder, which the brokers of a cluster must share.
+public struct FolderStore: ObjectStore {
+    /// A file has this ending until it is whole. One that a crash has left is listed, so that it is deleted as garbage.
+    private static let unfinished = ".part"
+
+    private let root: String
+    /// The calls block, so they stay off the threads of Swift's tasks. Reads do not wait for a write's sync.
+    private let reads = DispatchQueue(label: "store-reads"), writes = DispatchQueue(label: "store-writes")
+
+    /// The folder is made with the first object.
+    public init(at root: String) { self.root = root }
+
+    public func put(_ name: String, _ bytes: [UInt8]) async throws(ObjectStoreFault) {
+        let path = path(of: name)
+        try await run(on: writes) { () throws(ObjectStoreFault) in
+            try Self.makeFolder(Self.parent(of: path))
+            do throws(ObjectStoreFault) {
+                try Self.write(bytes, to: path + Self.unfinished)
+                try Self.check(unsafe rename(path + Self.unfinished, path), "renamed", path)
+            } catch {
+                unsafe unlink(path + Self.unfinished)
+                throw error
+            }
+            try Self.synchronize(folder: Self.parent(of: path))
+        }
+    }
+
+    public func get(_ name: String, _ range: Range<Int>) async throws(ObjectStoreFault) -> [UInt8] {
+        let path = path(of: name)
+        return try await run(on: reads) { () throws(ObjectStoreFault) in
+            let file = try Self.check(unsafe open(path, O_RDONLY | O_CLOEXEC), "opened", path)
+            defer { close(file) }
+            var (bytes, done) = ([UInt8](repeating: 0, count: range.count), 0)
+            while done < range.count {
+                let position = range.lowerBound + done
+                let count = unsafe bytes[done...].withUnsafeMutableBytes {
+                    unsafe pread(file, $0.baseAddress, $0.count, position)
+                }
+                guard count != 0 else { throw ObjectStoreFault(.missing, "\(path) ends before byte \(position)") }
+                done += try Self.check(count, "read", path)
+            }
+            return bytes
+        }
+    }
+
+    public func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
+        try await run(on: reads) { () throws(ObjectStoreFault) in
+            var found: [StoredObject] = []
+            try collect(in: "", prefix: prefix, after: last ?? "", into: &found)
+            return found
+        }
+    }
+
+    public func delete(_ name: String) async throws(ObjectStoreFault) {
+        let path = path(of: name)
+        try await run(on: writes) { () throws(ObjectStoreFault) in
+            if unsafe unlink(path) != 0, errno != ENOENT { try Self.check(-1, "deleted", path) }
+            var folder = Self.parent(of: path)
+            while folder.count > root.count, unsafe rmdir(folder) == 0 { folder = Self.parent(of: folder) }
+        }
+    }
+
+    private func path(of name: String) -> String {
+        let parts = name.split(separator: "/", omittingEmptySubsequences: false)
+        precondition(!parts.contains { ["", ".", ".."].contains($0) }, "'\(name)' is not the name of an object")
+        return "\(root)/\(name)"
+    }
+
+    /// Adds the objects of `folder`, which is empty or ends with `/`, until the page is full.
+    private func collect(
+        in folder: String, prefix: String, after last: String, into found: inout [StoredObject]
+    ) throws(ObjectStoreFault) {
+        for name in try Self.entries(of: "\(root)/\(folder)").map({ folder + $0 }) {
+            guard found.count < StoredObject.pageCount else { return }
+            let follows = last.utf8.lexicographicallyPrecedes(name.utf8)
+            var status = stat()
+            if name.hasSuffix("/") {
+                guard name.hasPrefix(prefix) || prefix.hasPrefix(name), follows || last.hasPrefix(name) else {
+                    continue
+                }
+                try collect(in: name, prefix: prefix, after: last, into: &found)
+            } else if name.hasPrefix(prefix), follows, unsafe stat("\(root)/\(name)", &status) == 0 {
+                found.append(StoredObject(name: name, byteCount: status.st_size))
+            }
+        }
+    }
+
+    private func run<Value: Sendable>(
+        on queue: DispatchQueue, _ work: @escaping @Sendable () throws(ObjectStoreFault) -> Value
+    ) async throws(ObjectStoreFault) -> Value {
+        try await withCheckedContinuation { caller in queue.async { caller.resume(returning: Result(catching: work)) } }
+            .get()
+    }
+}
+
+// MARK: System calls
+
+extension FolderStore {
+    /// Sorted, with a `/` after each folder.
+    private static func entries(of path: String) throws(ObjectStoreFault) -> [String] {
+        guard let folder = unsafe opendir(path) else {
+            if errno != ENOENT { try check(-1, "listed", path) }
+            return []
+        }
+        defer { unsafe closedir(folder) }
+        var names: [String] = []
+        while let entry = unsafe readdir(folder) {
+            let name = unsafe withUnsafePointer(to: &entry.pointee.d_name.0) { unsafe String(cString: $0) }
+            var status = stat()
+            guard name != ".", name != "..", unsafe lstat(path + name, &status) == 0 else { continue }
+            names.append(status.st_mode & S_IFMT == S_IFDIR ? name + "/" : name)
+        }
+        return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    }
+
+    private static func write(_ bytes: [UInt8], to path: String) throws(ObjectStoreFault) {
+        let file = try check(unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o640), "created", path)
+        defer { close(file) }
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let count = unsafe rest.withUnsafeBytes { unsafe Glibc.write(file, $0.baseAddress, $0.count) }
+            rest.removeFirst(try check(count, "written", path))
+        }
+        try check(fdatasync(file), "made durable", path)
+    }
+
+    private static func makeFolder(_ path: String) throws(ObjectStoreFault) {
+        guard !path.isEmpty, unsafe access(path, F_OK) != 0 else { return }
+        try makeFolder(parent(of: path))
+        if unsafe mkdir(path, 0o750) != 0, errno != EEXIST { try check(-1, "created", path) }
+        try synchronize(folder: parent(of: path) + "/")
+    }
+
+    private static func synchronize(folder path: String) throws(ObjectStoreFault) {
+        let folder = try check(unsafe open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), "opened", path)
+        defer { close(folder) }
+        try check(fsync(folder), "made durable", path)
+    }
+
+    private static func parent(of path: String) -> String {
+        String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
+    }
+
+    /// Turns the -1 of a system call into a fault.
+    @discardableResult
+    private static func check<Number: SignedInteger>(
+        _ result: Number, _ verb: String, _ path: String
+    ) throws(ObjectStoreFault) -> Number {
+        guard result < 0 else { return result }
+        let code = errno
+        let kind: ObjectStoreFault.Kind =
+            switch code {
+            case ENOENT: .missing
+            case ENOSPC, EDQUOT: .full
+            case EACCES, EPERM, EROFS: .refused
+            default: .away
+            }
+        throw ObjectStoreFault(kind, "\(path) cannot be \(verb): \(unsafe String(cString: strerror(code)))")
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// A place for objects that are written once, each under a name that is never used again.
+///
+/// A name is a path of parts with `/` between them, below the store's prefix. Every call has a deadline.
+/// - SeeAlso: docs/operations/object-store.md
+public protocol ObjectStore: Sendable {
+    /// Returns once the object is durable. After a fault it may still appear, whole, at any later time.
+    func put(_ name: String, _ bytes: [UInt8]) async throws(ObjectStoreFault)
+
+    /// Exactly the bytes of `range`. They are not checked, so the caller needs checksums of its own.
+    func get(_ name: String, _ range: Range<Int>) async throws(ObjectStoreFault) -> [UInt8]
+
+    /// Up to `pageCount` objects whose names begin with `prefix` and follow `last`, in the order of their names' bytes.
+    /// Only an empty page is the end.
+    func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject]
+
+    /// Succeeds also if there is no such object.
+    func delete(_ name: String) async throws(ObjectStoreFault)
+}
+
+public struct StoredObject: Hashable, Sendable {
+    /// S3 lists no more at a time.
+    public static let pageCount = 1_000
+
+    public let name: String
+    public let byteCount: Int
+
+    public init(name: String, byteCount: Int) { (self.name, self.byteCount) = (name, byteCount) }
+}
+
+/// Why a store has not done what it was asked.
+public struct ObjectStoreFault: Error, Hashable, Sendable, CustomStringConvertible {
+    /// What an operator has to look at.
+    public enum Kind: String, Sendable, CaseIterable {
+        /// The object does not exist, or ends before the range.
+        case missing
+        /// The store cannot be reached, or has failed.
+        case away
+        /// It has not answered in time, or asks for fewer requests.
+        case slow
+        case full
+        /// There are no credentials, or the store refuses them or the request.
+        case refused
+        case cancelled
+    }
+
+    public let kind: Kind
+    public let reason: String
+
+    public init(_ kind: Kind, _ reason: String) { (self.kind, self.reason) = (kind, reason) }
+
+    public var description: String { reason }
+}

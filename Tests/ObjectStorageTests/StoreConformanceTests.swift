@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Foundation
+import HTTPCalls
+import ObjectStorage
+import Testing
+
+/// What every store must do. With `TEST_S3_ENDPOINT` it also runs against the bucket `test` of that server.
+struct StoreConformanceTests {
+    private static let endpoint = ProcessInfo.processInfo.environment["TEST_S3_ENDPOINT"].flatMap(HTTPLocation.init)
+    private static let kinds = endpoint == nil ? ["folder"] : ["folder", "s3"]
+
+    private func withStore(_ kind: String, _ body: (any ObjectStore) async throws -> Void) async throws {
+        let name = "myelin-store-\(UUID())"
+        let folder = FileManager.default.temporaryDirectory.appending(path: name)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        let credentials = CredentialChain(
+            variables: ["AWS_ACCESS_KEY_ID": "dummy", "AWS_SECRET_ACCESS_KEY": "dummysecret"], region: "us-east-1",
+            instanceMetadata: nil, client: HTTPClient())
+        guard kind == "s3", let endpoint = Self.endpoint else { return try await body(FolderStore(at: folder.path)) }
+        try await body(
+            S3Store(
+                bucket: "test", prefix: "\(name)/", region: "us-east-1", endpoint: endpoint, credentials: credentials,
+                client: HTTPClient()))
+    }
+
+    @Test("an object gives back any range of its bytes, and none beyond them", arguments: kinds)
+    func ranges(kind: String) async throws {
+        try await withStore(kind) { store in
+            let (name, bytes) = ("a=b/c d+e&<f>", (0..<100_000).map { UInt8(truncatingIfNeeded: $0 * 7) })
+            try await store.put(name, bytes)
+            for range in [0..<100_000, 0..<1, 99_999..<100_000, 123..<4_567] {
+                #expect(try await store.get(name, range) == Array(bytes[range]))
+            }
+            for (name, range) in [(name, 99_999..<100_001), (name, 100_000..<100_001), ("other", 0..<1)] {
+                let fault = await #expect(throws: ObjectStoreFault.self) { try await store.get(name, range) }
+                #expect(fault?.kind == .missing)
+            }
+            #expect(try await store.list("", after: nil) == [StoredObject(name: name, byteCount: 100_000)])
+        }
+    }
+
+    @Test("a list is in the order of the names' bytes, across folders", arguments: kinds)
+    func order(kind: String) async throws {
+        try await withStore(kind) { store in
+            let names = ["a-1/x", "a/b/1", "a/b/2", "a/c", "a0", "b/1"]
+            for name in names.reversed() { try await store.put(name, [1]) }
+            #expect(try await store.list("", after: nil).map(\.name) == names)
+            #expect(try await store.list("a/", after: "a/b/1").map(\.name) == ["a/b/2", "a/c"])
+            #expect(try await store.list("a/b/2", after: nil).map(\.name) == ["a/b/2"])
+            #expect(try await store.list("", after: "b/1").isEmpty)
+        }
+    }
+
+    @Test("deleting twice is no fault", arguments: kinds)
+    func deletion(kind: String) async throws {
+        try await withStore(kind) { store in
+            try await store.put("a/b", [1])
+            for _ in 1...2 { try await store.delete("a/b") }
+            #expect(try await store.list("", after: nil).isEmpty)
+        }
+    }
+
+    @Test("a location is a bucket with a prefix, or a folder") func locations() {
+        #expect(StoreLocation("S3://logs//eu/myelin/") == .bucket("logs", prefix: "eu/myelin/"))
+        #expect(StoreLocation("s3://logs") == .bucket("logs", prefix: ""))
+        #expect(StoreLocation("file:///mnt/my%20store/") == .folder("/mnt/my store"))
+        for url in ["logs", "s3://", "s3:///logs", "s3://a@b/c", "s3://logs/..", "file://store", "https://logs"] {
+            #expect(StoreLocation(url) == nil, "\(url)")
+        }
+    }
+}
