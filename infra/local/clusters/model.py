@@ -282,6 +282,12 @@ class Cluster:
             "myelin.ssl.crl.location": self.certificates / "ca.crl",
         }
 
+    def node_variables(self, node: Node) -> dict[str, str]:
+        """Settings that an older release must not find in its file: it refuses those, but only warns of a variable."""
+        if node.role != "broker" or "myelin.store.url" in self.settings:
+            return {}
+        return {"MYELIN_STORE_URL": (self.directory / "store").as_uri()}
+
     def chosen_settings(self, node):
         """Those of `--set`, in which {role}, {id} and {port}, the one for Kafka clients, stand for the node's own."""
         settings = dict(self.settings)

@@ -115,7 +115,7 @@ class Processes:
         with open(cluster.folder(node) / "out", "wb") as out, open(cluster.log(node), "ab") as log:
             process = subprocess.Popen(
                 [*self.world.wrapper(node), program, "--config", cluster.config(node)], stdin=subprocess.DEVNULL,
-                stdout=out, stderr=log, env=clean_environment(), start_new_session=True)
+                stdout=out, stderr=log, env=clean_environment() | cluster.node_variables(node), start_new_session=True)
         noted = {"pid": process.pid, "startTime": process_state(process.pid, even_dead=True)[1]}
         write_whole(cluster.folder(node) / "process.json", json.dumps(noted) + "\n")
         return process
