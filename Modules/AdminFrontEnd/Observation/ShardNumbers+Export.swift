@@ -28,6 +28,7 @@ extension ShardNumbers {
         for group in groups { group.add(to: &set) }
         for coordinator in transactions { coordinator.add(to: &set) }
         cleaner?.add(to: &set)
+        metrics.tier.add(to: &set)
         let shard = String(index)
         set.add(Int64(transport.roundCount), to: MetricCatalogue.shardRounds, shard)
         set.add(Int64(backlog), to: MetricCatalogue.shardBacklog, shard)

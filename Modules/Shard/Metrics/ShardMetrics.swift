@@ -27,6 +27,7 @@ package struct ShardMetrics: Sendable {
     package private(set) var departedRecordCount: UInt64 = 0
     /// Partitions of this shard whose log could not be opened.
     package internal(set) var unopened: [PartitionID: String] = [:]
+    package internal(set) var tier = TierCounters()
 
     mutating func synchronized(afterNanoseconds nanoseconds: Int64) { synchronizeLatency.observe(nanoseconds, in: 0) }
 

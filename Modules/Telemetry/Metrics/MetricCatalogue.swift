@@ -365,7 +365,7 @@ public enum MetricCatalogue {
             shardBacklog,
             unansweredShards,
             foldedSeries, suppressedLogLines,
-        ] + queues + process
+        ] + queues + tier + process
 
     /// What every node exports about its process.
     public static let process = [
