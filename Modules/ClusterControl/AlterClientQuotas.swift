@@ -132,7 +132,8 @@ extension AlterClientQuotas.Alteration {
         guard let limit = change.limit else { return key }
         guard limit.isFinite, limit > 0, limit <= Double(Int64.max) else { throw .invalidLimit(key) }
         switch key {
-        case .producerByteRate, .consumerByteRate, .connectionCreationRate, .storageBytes, .partitionCount:
+        case .producerByteRate, .consumerByteRate, .connectionCreationRate, .storageBytes, .tieredBytes,
+            .partitionCount:
             guard limit.rounded() == limit else { throw .invalidLimit(key) }
         case .requestPercentage, .controllerMutationRate: break
         }

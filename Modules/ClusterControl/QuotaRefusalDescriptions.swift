@@ -24,7 +24,8 @@ extension AlterQuotaRefusal: CustomStringConvertible {
                 + (QuotaKey.ofTenants.contains(key) ? "" : " or a tenant")
         case .invalidLimit(let key):
             switch key {
-            case .producerByteRate, .consumerByteRate, .connectionCreationRate, .storageBytes, .partitionCount:
+            case .producerByteRate, .consumerByteRate, .connectionCreationRate, .storageBytes, .tieredBytes,
+                .partitionCount:
                 "\(key.rawValue) must be a whole number above 0"
             case .requestPercentage, .controllerMutationRate: "\(key.rawValue) must be a number above 0"
             }

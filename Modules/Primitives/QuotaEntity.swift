@@ -66,8 +66,10 @@ public enum QuotaKey: String, CaseIterable, Comparable, Sendable, Codable {
     case controllerMutationRate = "controller_mutation_rate"
     /// New connections per second from one address (KIP-612).
     case connectionCreationRate = "connection_creation_rate"
-    /// Bytes in a tenant's topics, counting one replica of each partition.
+    /// Bytes of a tenant's topics on the brokers' disks, counting one replica of each partition.
     case storageBytes = "storage_bytes"
+    /// Bytes of a tenant's topics in the object store.
+    case tieredBytes = "tiered_bytes"
     /// Partitions of a tenant's topics.
     case partitionCount = "partition_count"
 
@@ -76,7 +78,9 @@ public enum QuotaKey: String, CaseIterable, Comparable, Sendable, Codable {
         .producerByteRate, .consumerByteRate, .requestPercentage, .controllerMutationRate,
     ]
     /// The quotas that a tenant can have.
-    public static let ofTenants: [Self] = [.producerByteRate, .consumerByteRate, .storageBytes, .partitionCount]
+    public static let ofTenants: [Self] = [
+        .producerByteRate, .consumerByteRate, .storageBytes, .tieredBytes, .partitionCount,
+    ]
 
     public static func < (left: QuotaKey, right: QuotaKey) -> Bool { left.rawValue < right.rawValue }
 }

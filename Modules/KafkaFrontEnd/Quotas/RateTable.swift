@@ -37,7 +37,7 @@ struct QuotaWindows: Sendable {
                 waitNanosecondsMax: requestWaitNanosecondsMax)
         case .controllerMutationRate: RateLimit(perSecond: quota, burstNanoseconds: mutationBurstNanoseconds)
         case .connectionCreationRate: RateLimit(perSecond: quota, burstNanoseconds: 1_000_000_000)
-        case .storageBytes, .partitionCount: preconditionFailure("\(key) is not a rate")
+        case .storageBytes, .tieredBytes, .partitionCount: preconditionFailure("\(key) is not a rate")
         }
     }
 }

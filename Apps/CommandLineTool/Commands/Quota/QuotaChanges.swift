@@ -30,8 +30,10 @@ struct QuotaSet: ParsableCommand, NodeCommand {
     var mutations: Double?
     @Option(help: ArgumentHelp("Connections a second; of addresses only.", valueName: "rate"))
     var connections: Int?
-    @Option(help: ArgumentHelp("Bytes in a tenant's topics, without replicas.", valueName: "size"))
+    @Option(help: ArgumentHelp("Bytes of a tenant's topics on disks, without replicas.", valueName: "size"))
     var storage: SizeArgument?
+    @Option(help: ArgumentHelp("Bytes of a tenant's topics in the object store.", valueName: "size"))
+    var tiered: SizeArgument?
     @Option(help: ArgumentHelp("Partitions of a tenant's topics.", valueName: "count"))
     var partitions: Int?
 
@@ -45,7 +47,8 @@ struct QuotaSet: ParsableCommand, NodeCommand {
         [
             (.produce, produce.map { Double($0.byteCount) }), (.fetch, fetch.map { Double($0.byteCount) }),
             (.requestPercent, requestPercent), (.mutations, mutations), (.connections, connections.map(Double.init)),
-            (.storage, storage.map { Double($0.byteCount) }), (.partitions, partitions.map(Double.init)),
+            (.storage, storage.map { Double($0.byteCount) }), (.tiered, tiered.map { Double($0.byteCount) }),
+            (.partitions, partitions.map(Double.init)),
         ].filter { $0.1 != nil }
     }
 
@@ -83,8 +86,10 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
     var mutations = false
     @Flag(help: "Connections a second.")
     var connections = false
-    @Flag(help: "Bytes in a tenant's topics.")
+    @Flag(help: "Bytes of a tenant's topics on disks.")
     var storage = false
+    @Flag(help: "Bytes of a tenant's topics in the object store.")
+    var tiered = false
     @Flag(help: "Partitions of a tenant's topics.")
     var partitions = false
 
@@ -104,7 +109,7 @@ struct QuotaRemove: ParsableCommand, NodeCommand {
         let parts = entity.parts
         let named: [(QuotaName, Bool)] = [
             (.produce, produce), (.fetch, fetch), (.requestPercent, requestPercent), (.mutations, mutations),
-            (.connections, connections), (.storage, storage), (.partitions, partitions),
+            (.connections, connections), (.storage, storage), (.tiered, tiered), (.partitions, partitions),
         ]
         var names = named.filter(\.1).map(\.0)
         if names.isEmpty {

@@ -73,6 +73,7 @@ enum QuotaName: String, CaseIterable {
     case mutations = "controller_mutation_rate"
     case connections = "connection_creation_rate"
     case storage = "storage_bytes"
+    case tiered = "tiered_bytes"
     case partitions = "partition_count"
 
     var header: String {
@@ -83,13 +84,14 @@ enum QuotaName: String, CaseIterable {
         case .mutations: "MUTATIONS/S"
         case .connections: "CONNECTIONS/S"
         case .storage: "STORAGE"
+        case .tiered: "TIERED"
         case .partitions: "PARTITIONS"
         }
     }
 
     func shown(_ limit: Double) -> String {
         switch self {
-        case .produce, .fetch, .storage: Units.bytes(Int64(exactly: limit.rounded()) ?? .max)
+        case .produce, .fetch, .storage, .tiered: Units.bytes(Int64(exactly: limit.rounded()) ?? .max)
         case .requestPercent: "\(Self.plain(limit)) %"
         case .mutations, .connections, .partitions: Self.plain(limit)
         }
