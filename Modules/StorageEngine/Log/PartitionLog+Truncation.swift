@@ -55,22 +55,22 @@ extension PartitionLog {
     /// Durably drops all records and restarts the log, empty, at `offset`. A wrong call discards acknowledged data.
     ///
     /// Used by a replica whose leader no longer has, or never had, the records that follow its own. Unless `offset` is
-    /// 0, earlier producers count as forgotten. After a crash in the middle, the log is unchanged, or empty at its old
-    /// start, or empty at `offset`. Blocks on the disk.
+    /// 0, earlier producers count as forgotten, except those in `history`. After a crash in the middle, the log is
+    /// unchanged, or empty at its old start, or empty at `offset`. Blocks on the disk.
     /// - Throws: `.disk` when the log is as before or empty at its old start; `.failed` when it is not known.
-    public mutating func resetDiscarding(to offset: Offset, on disk: any Disk) throws(LogFault) {
+    public mutating func resetDiscarding(to offset: Offset, after history: LogHistory? = nil, on disk: any Disk)
+        throws(LogFault)
+    {
         try checkInService()
         precondition(offset >= .zero && offset <= LogFiles.offsetMax, "a log that begins at \(offset)")
         discardStaged()
         // Empty the log first, so that recovery cannot mistake old data for records after the new start.
         try truncateDiscarding(from: logStartOffset, on: disk)
-        guard writtenOffset != offset || logStartOffset != offset || segments.count > 1 || !epochs.entries.isEmpty
-        else {
-            return
-        }
+        let isThere = writtenOffset == offset && logStartOffset == offset && segments.count == 1
+        guard !isThere || !epochs.entries.isEmpty || history != nil else { return }
         try leaveJournal(on: disk)
         let before = self
-        do throws(LogFault) { try beginAgain(at: offset, on: disk) } catch {
+        do throws(LogFault) { try beginAgain(at: offset, after: history, on: disk) } catch {
             guard case .disk(let fault) = error else { throw error }
             if segments[0].file != before.segments[0].file, let file = segments[0].file { disk.close(file) }
             // The checkpoint of the empty log at its old start is still valid, and space may be freed later.
@@ -100,11 +100,14 @@ extension PartitionLog {
     }
 
     /// Creates a first segment at `offset`, and a checkpoint that lists only that segment.
-    private mutating func beginAgain(at offset: Offset, on disk: any Disk) throws(LogFault) {
+    private mutating func beginAgain(at offset: Offset, after history: LogHistory?, on disk: any Disk) throws(LogFault)
+    {
+        let inherited = history?.producerStates(before: offset)
         var fresh = Segment(baseOffset: offset)
         do throws(DiskFault) {
-            let staleSnapshot = path(fresh, LogFiles.snapshot)
-            if disk.exists(staleSnapshot) { try disk.remove(staleSnapshot) }
+            let snapshot = path(fresh, LogFiles.snapshot)
+            if disk.exists(snapshot) { try disk.remove(snapshot) }
+            if let inherited { try LogFiles.overwrite(snapshot, with: ProducerSnapshot.encode(inherited), on: disk) }
             fresh.file = try disk.open(path(fresh, LogFiles.log), .createOrOpen)
         } catch { throw .disk(error) }
         (fresh.index, fresh.aborted) = (SegmentIndex(), [])
@@ -112,7 +115,9 @@ extension PartitionLog {
         recent.forgetAll()
         mustCut = false
         revision += 1
-        (epochs, producers) = (LeaderEpochs(), ProducerStates())
+        (epochs, producers) = (LeaderEpochs(), inherited ?? ProducerStates())
+        // The same entry that remains when the log start moves to the log end.
+        if let history { _ = epochs.note(history.lastEpoch, at: offset) }
         producers.hasForgotten = offset > .zero
         (unlearnedOffset, doubts) = (nil, [])
         (logStartOffset, logEndOffset, durableOffset, provenOffset) = (offset, offset, offset, offset)

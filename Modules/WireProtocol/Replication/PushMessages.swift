@@ -60,7 +60,7 @@ extension Replicas {
         }
     }
 
-    /// One partition in an `AppendFrame`. Plain numbers only, so that reading one allocates nothing.
+    /// One partition in an `AppendFrame`. Reading one allocates nothing.
     public struct PartitionAppend: Message {
         public var topicID = TopicID.zero
         public var partitionIndex = PartitionIndex(0)
@@ -81,6 +81,8 @@ extension Replicas {
         public var logStartOffset = Offset(0)
         /// Bytes of this partition's batches in the attachment.
         public var byteCount: Int32 = 0
+        /// For `restart` in a tiered partition: the snapshot of the producers before the target offset.
+        public var producers: SharedBytes?
 
         public init() {}
 
@@ -98,6 +100,7 @@ extension Replicas {
             try visitor.field(11, "highWatermark", &highWatermark)
             try visitor.field(12, "logStartOffset", &logStartOffset)
             try visitor.field(13, "byteCount", &byteCount)
+            try visitor.field(14, "producers", &producers)
         }
     }
 

@@ -41,6 +41,8 @@ extension Replicas {
         public var latestEpoch = LeaderEpoch(0)
         /// Whether the replica knows of no damage in its log.
         public var isWhole = false
+        /// If the start offset lies before the log of a tiered partition: the snapshot of the producers before the log.
+        public var producers: SharedBytes?
 
         public init() {}
 
@@ -52,6 +54,7 @@ extension Replicas {
             try visitor.field(5, "logEndOffset", &logEndOffset)
             try visitor.field(6, "latestEpoch", &latestEpoch)
             try visitor.field(7, "isWhole", &isWhole)
+            try visitor.field(8, "producers", &producers)
         }
     }
 

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Primitives
+
+/// The first offset that a leader epoch has written.
+public struct EpochStart: Hashable, Sendable {
+    public let epoch: LeaderEpoch
+    public let startOffset: Offset
+
+    public init(epoch: LeaderEpoch, startOffset: Offset) {
+        self.epoch = epoch
+        self.startOffset = startOffset
+    }
+}
+
+/// What a log that begins at a later offset knows of the records before it, which it has never held.
+public struct LogHistory: Sendable {
+    /// From `PartitionLog.producerSnapshot`. If it is nil or does not decode, the producers count as forgotten.
+    public var producers: SharedBytes?
+    /// The epoch of the last record before the log, if it is known.
+    public var lastEpoch: LeaderEpoch
+
+    public init(producers: SharedBytes? = nil, lastEpoch: LeaderEpoch = .none) {
+        self.producers = producers
+        self.lastEpoch = lastEpoch
+    }
+
+    func producerStates(before offset: Offset) -> ProducerStates? {
+        guard let producers, let states = try? ProducerSnapshot.decode(producers, before: offset) else { return nil }
+        return states.before(offset)
+    }
+}
+
+extension PartitionLog {
+    /// The epochs of the records from the log start on, ascending.
+    public var epochStarts: [EpochStart] {
+        epochs.entries.map { EpochStart(epoch: $0.epoch, startOffset: $0.startOffset) }
+    }
+
+    /// What a log that begins at `offset` needs to recognize a retry of an earlier batch. It is made without the disk.
+    ///
+    /// - Parameter offset: At most the last stable offset, because the snapshot has no open transactions.
+    /// - Complexity: O(producers).
+    public func producerSnapshot(before offset: Offset) -> SharedBytes {
+        ProducerSnapshot.encode(producers.before(offset))
+    }
+}
+
+extension ProducerStates {
+    /// These states without the batches from `offset` on, and without open transactions.
+    ///
+    /// A producer whose remembered batches all lie there is left out. It cannot retry an earlier one any more, and a
+    /// log that appends the later ones learns of it again.
+    fileprivate func before(_ offset: Offset) -> ProducerStates {
+        var kept = ProducerStates()
+        kept.hasForgotten = true
+        for state in inOrder {
+            var earlier = state
+            earlier.begin(state.epoch)
+            earlier.transactionStart = nil
+            for index in 0..<state.entryCount where state[index].lastOffset < offset { earlier.add(state[index]) }
+            if earlier.entryCount > 0 || state.entryCount == 0 { kept.put(earlier) }
+        }
+        return kept
+    }
+}
