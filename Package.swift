@@ -176,8 +176,8 @@ let modules: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime",
-            "ControllerNode", "DequeModule", "HeapModule",
+            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage", "Telemetry",
+            "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
         ]),
     module(
         "KafkaFrontEnd", .unchecked,
@@ -372,7 +372,7 @@ let unitTests: [Target] = [
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
-    tests("ObjectStorage", ["Text", "Cryptography", "HTTPCalls", "ObjectStorage"]),
+    tests("ObjectStorage", ["Primitives", "Text", "Cryptography", "HTTPCalls", "ObjectStorage"]),
     tests("Markdown", ["Markdown"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),

@@ -48,6 +48,13 @@ static size_t read_upload(char *buffer, size_t one, size_t count, void *data) {
     return callbacks->give_upload(callbacks->owner, buffer, one * count);
 }
 
+static int seek_upload(void *data, curl_off_t offset, int origin) {
+    if (offset != 0 || origin != SEEK_SET) return CURL_SEEKFUNC_CANTSEEK;
+    myelin_curl_callbacks *callbacks = data;
+    callbacks->rewind_upload(callbacks->owner);
+    return CURL_SEEKFUNC_OK;
+}
+
 CURLcode myelin_curl_set_callbacks(CURL *handle, myelin_curl_callbacks *callbacks) {
     CURLcode code = curl_easy_setopt(handle, CURLOPT_OPENSOCKETFUNCTION, open_socket);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_OPENSOCKETDATA, callbacks);
@@ -59,6 +66,8 @@ CURLcode myelin_curl_set_callbacks(CURL *handle, myelin_curl_callbacks *callback
     if (!code) code = curl_easy_setopt(handle, CURLOPT_WRITEDATA, callbacks);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_READFUNCTION, read_upload);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_READDATA, callbacks);
+    if (!code) code = curl_easy_setopt(handle, CURLOPT_SEEKFUNCTION, seek_upload);
+    if (!code) code = curl_easy_setopt(handle, CURLOPT_SEEKDATA, callbacks);
     if (!code) code = curl_easy_setopt(handle, CURLOPT_PRIVATE, callbacks->owner);
     return code;
 }

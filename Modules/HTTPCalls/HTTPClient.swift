@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import CCurl
-internal import Primitives
+public import Primitives
 public import Transport
 
 /// An HTTP/1.1 client with size and time limits. It does not follow redirects.
@@ -31,7 +31,27 @@ public struct HTTPClient: Sendable {
     public func send(
         _ method: String, _ location: HTTPLocation, headers: [String: String] = [:], body: [UInt8] = []
     ) async throws -> HTTPResponse {
-        HTTPResponse(try await TransferLoop.shared.run(transfer(method, location, headers, body)))
+        let answer = try await TransferLoop.shared.run(transfer(method, location, headers, body))
+        return HTTPResponse(answer, body: answer.body.array)
+    }
+
+    /// Like `send`, for large bodies: it copies them only to and from libcurl's buffer.
+    ///
+    /// - Parameters:
+    ///   - upload: The parts of the request's body; nil if it has none.
+    ///   - byteCount: The likely size of the response's body.
+    public func exchange(
+        _ method: String, _ location: HTTPLocation, headers: [String: String], upload: [SharedBytes]?,
+        expecting byteCount: Int
+    ) async throws -> (status: Int, body: SharedBytes) {
+        let transfer = try transfer(method, location, headers)
+        if byteCount > 0 { transfer.expectBody(ofByteCount: byteCount) }
+        if let upload {
+            transfer.setUpload(upload)
+            transfer.announceUpload(ofByteCount: upload.reduce(0) { $0 + $1.count })
+        }
+        let answer = try await TransferLoop.shared.run(transfer)
+        return (answer.status, answer.body)
     }
 
     /// Like `send`, for a caller that needs only the status. A body that is too long or breaks off is no failure.
@@ -53,6 +73,12 @@ public struct HTTPClient: Sendable {
     private func transfer(
         _ method: String, _ location: HTTPLocation, _ headers: [String: String], _ body: [UInt8]
     ) throws -> Transfer {
+        let transfer = try transfer(method, location, headers)
+        if !body.isEmpty || ["POST", "PUT", "PATCH"].contains(method) { transfer.setBody(body) }
+        return transfer
+    }
+
+    private func transfer(_ method: String, _ location: HTTPLocation, _ headers: [String: String]) throws -> Transfer {
         let transfer = Transfer(
             to: location.server, milliseconds: milliseconds, bodyByteCountMax: bodyByteCountMax, allows: allows)
         transfer.set(CURLOPT_URL, location.description)
@@ -65,7 +91,6 @@ public struct HTTPClient: Sendable {
         transfer.set(CURLOPT_CUSTOMREQUEST, method)
         transfer.set(CURLOPT_HTTPHEADER, try Self.lines(of: headers))
         if method == "HEAD" { transfer.set(CURLOPT_NOBODY, 1) }
-        if !body.isEmpty || ["POST", "PUT", "PATCH"].contains(method) { transfer.setBody(body) }
         if location.usesTLS { try transfer.secure(with: tls?.settings ?? TLSSettings()) }
         return transfer
     }
@@ -83,8 +108,8 @@ public struct HTTPClient: Sendable {
 }
 
 extension HTTPResponse {
-    fileprivate init(_ answer: Transfer.Answer) {
-        self.init(status: answer.status, contentType: "", body: answer.body)
+    fileprivate init(_ answer: Transfer.Answer, body: [UInt8]) {
+        self.init(status: answer.status, contentType: "", body: body)
         // Interim responses come before the last status line, and trailers after the empty line that follows it.
         let start = answer.headerLines.lastIndex { $0.hasPrefix("HTTP/") } ?? 0
         for line in answer.headerLines[start...].dropFirst().prefix(while: { !$0.isEmpty }) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import CCurl
+internal import Primitives
 public import Transport
 
 /// Hands mail to one SMTP server, which delivers it.
@@ -45,7 +46,7 @@ public struct MailClient: Sendable {
         }
         transfer.set(CURLOPT_MAIL_FROM, "<\(mail.sender.address)>")
         transfer.set(CURLOPT_MAIL_RCPT, ["<\(mail.recipient.address)>"])
-        transfer.setUpload(mail.bytes)
+        transfer.setUpload([SharedBytes(mail.bytes)])
         transfer.refusal = { MailRefusal(inReplies: $0) }
         // libcurl blocks its thread while it waits for the reply to a message, which would stop all shared transfers.
         _ = try await TransferLoop(idleMilliseconds: 0).run(transfer)

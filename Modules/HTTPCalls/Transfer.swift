@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import CCurl
+internal import Primitives
 internal import Synchronization
 internal import Transport
 
@@ -13,11 +14,13 @@ internal import Transport
         var status = 0
         /// Without the white space at their ends.
         var headerLines: [String] = []
-        var body: [UInt8] = []
+        var body = SharedBytes.empty
     }
 
     /// The same bound that Myelin's own listeners have for a request's headers.
     private static let headerByteCountMax = 80 << 10
+    /// The bytes of one system call: enough to make calls rare, and few enough to stay in the processor's cache.
+    private static let bufferByteCountMax = 256 << 10
 
     /// libcurl is initialized at the first transfer, so that a process that makes none does not pay for it.
     private static let isInitialized = curl_global_init(Int(CURL_GLOBAL_SSL)) == CURLE_OK
@@ -38,7 +41,8 @@ internal import Transport
     private let errorText = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
     private var lists: [UnsafeMutablePointer<curl_slist>?] = unsafe []
 
-    private var upload: ArraySlice<UInt8> = []
+    private var upload = Upload([])
+    private let download = Download()
     private var answer = Answer()
     private var headerByteCount = 0
     /// Whether `allows` has accepted one of the addresses that libcurl has tried; nil before the first.
@@ -108,9 +112,19 @@ internal import Transport
         unsafe expect(myelin_curl_set_pointer(handle, CURLOPT_COPYPOSTFIELDS, body.isEmpty ? [0] : body))
     }
 
-    func setUpload(_ bytes: [UInt8]) {
+    func setUpload(_ parts: [SharedBytes]) {
         set(CURLOPT_UPLOAD, 1)
-        upload = bytes[...]
+        upload = Upload(parts)
+    }
+
+    func expectBody(ofByteCount count: Int) {
+        download.expectedCount = count
+        set(CURLOPT_BUFFERSIZE, min(count, Self.bufferByteCountMax))
+    }
+
+    func announceUpload(ofByteCount count: Int) {
+        set(CURLOPT_INFILESIZE_LARGE, count)
+        set(CURLOPT_UPLOAD_BUFFERSIZE, min(count, Self.bufferByteCountMax))
     }
 
     private func expect(_ code: CURLcode) {
@@ -127,7 +141,10 @@ internal import Transport
                 may_send: { unsafe Transfer.at($0).maySend(to: String(cString: $1)) },
                 take_header: { unsafe Transfer.at($0).take(header: UnsafeRawBufferPointer(start: $1, count: $2)) },
                 take_body: { unsafe Transfer.at($0).take(body: UnsafeRawBufferPointer(start: $1, count: $2)) },
-                give_upload: { unsafe Transfer.at($0).fill(UnsafeMutableRawBufferPointer(start: $1, count: $2)) }))
+                give_upload: {
+                    unsafe Transfer.at($0).upload.fill(UnsafeMutableRawBufferPointer(start: $1, count: $2))
+                },
+                rewind_upload: { unsafe Transfer.at($0).upload.rewind() }))
         unsafe expect(myelin_curl_set_callbacks(handle, callbacks))
     }
 
@@ -162,19 +179,12 @@ internal import Transport
     }
 
     private func take(body part: UnsafeRawBufferPointer) -> Bool {
-        guard answer.body.count + part.count <= bodyByteCountMax else {
+        guard download.count + part.count <= bodyByteCountMax else {
             fault = .tooLarge(byteCountMax: bodyByteCountMax)
             return false
         }
-        unsafe answer.body += part
+        unsafe download.append(part)
         return true
-    }
-
-    private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
-        let part = upload.prefix(buffer.count)
-        unsafe buffer.copyBytes(from: part)
-        upload.removeFirst(part.count)
-        return part.count
     }
 
     // MARK: The end
@@ -182,6 +192,7 @@ internal import Transport
     /// The answer of a transfer that libcurl has ended with `code`.
     func answer(after code: CURLcode) throws -> Answer {
         answer.status = unsafe myelin_curl_get_number(handle, CURLINFO_RESPONSE_CODE)
+        answer.body = download.finish()
         if !needsBody, answer.status >= 200 { return answer }
         if let fault { throw fault }
         let text = unsafe String(cString: errorText.pointee == 0 ? curl_easy_strerror(code) : UnsafePointer(errorText))

@@ -13,7 +13,7 @@ final class TransferLoop: Sendable {
 
     /// Each transfer holds a socket and its answer. Further transfers are refused with `HTTPClientFault.busy`.
     private static let transferCountMax = 256
-    private static let idleConnectionCountMax = 32
+    private static let idleConnectionCountMax = 64
 
     private struct Job {
         let transfer: Transfer

@@ -2,6 +2,7 @@
 
 internal import Dispatch
 internal import Glibc
+public import Primitives
 
 /// Keeps each object as a file below one folder, which the brokers of a cluster must share.
 public struct FolderStore: ObjectStore {
@@ -15,12 +16,12 @@ public struct FolderStore: ObjectStore {
     /// The folder is made with the first object.
     public init(at root: String) { self.root = root }
 
-    public func put(_ name: String, _ bytes: [UInt8]) async throws(ObjectStoreFault) {
+    public func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
         let path = path(of: name)
         try await run(on: writes) { () throws(ObjectStoreFault) in
             try Self.makeFolder(Self.parent(of: path))
             do throws(ObjectStoreFault) {
-                try Self.write(bytes, to: path + Self.unfinished)
+                try Self.write(parts, to: path + Self.unfinished)
                 try Self.check(unsafe rename(path + Self.unfinished, path), "renamed", path)
             } catch {
                 unsafe unlink(path + Self.unfinished)
@@ -30,21 +31,16 @@ public struct FolderStore: ObjectStore {
         }
     }
 
-    public func get(_ name: String, _ range: Range<Int>) async throws(ObjectStoreFault) -> [UInt8] {
+    public func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
         let path = path(of: name)
         return try await run(on: reads) { () throws(ObjectStoreFault) in
             let file = try Self.check(unsafe open(path, O_RDONLY | O_CLOEXEC), "opened", path)
             defer { close(file) }
-            var (bytes, done) = ([UInt8](repeating: 0, count: range.count), 0)
-            while done < range.count {
-                let position = range.lowerBound + done
-                let count = unsafe bytes[done...].withUnsafeMutableBytes {
-                    unsafe pread(file, $0.baseAddress, $0.count, position)
-                }
-                guard count != 0 else { throw ObjectStoreFault(.missing, "\(path) ends before byte \(position)") }
-                done += try Self.check(count, "read", path)
+            let byteCount = try Self.check(lseek(file, 0, SEEK_END), "read", path)
+            guard range != nil || byteCount <= StoredObject.wholeByteCountMax else {
+                throw ObjectStoreFault(.refused, "\(path) has more than \(StoredObject.wholeByteCountMax) bytes")
             }
-            return bytes
+            return try Self.read(range ?? 0..<byteCount, of: file, at: path)
         }
     }
 
@@ -64,6 +60,8 @@ public struct FolderStore: ObjectStore {
             while folder.count > root.count, unsafe rmdir(folder) == 0 { folder = Self.parent(of: folder) }
         }
     }
+
+    public func hazards() -> [String] { [] }
 
     private func path(of name: String) -> String {
         let parts = name.split(separator: "/", omittingEmptySubsequences: false)
@@ -118,13 +116,31 @@ extension FolderStore {
         return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 
-    private static func write(_ bytes: [UInt8], to path: String) throws(ObjectStoreFault) {
+    private static func read(_ range: Range<Int>, of file: Int32, at path: String) throws(ObjectStoreFault)
+        -> SharedBytes
+    {
+        var (done, count) = (0, 1)
+        let bytes = unsafe SharedBytes(count: range.count) { target in
+            while done < range.count, count > 0 {
+                count = unsafe pread(
+                    file, target.baseAddress?.advanced(by: done), range.count - done, range.lowerBound + done)
+                done += max(0, count)
+            }
+        }
+        guard try check(count, "read", path) > 0 else {
+            throw ObjectStoreFault(.missing, "\(path) ends before byte \(range.lowerBound + done)")
+        }
+        return bytes
+    }
+
+    private static func write(_ parts: [SharedBytes], to path: String) throws(ObjectStoreFault) {
         let file = try check(unsafe open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o640), "created", path)
         defer { close(file) }
-        var rest = bytes[...]
-        while !rest.isEmpty {
-            let count = unsafe rest.withUnsafeBytes { unsafe Glibc.write(file, $0.baseAddress, $0.count) }
-            rest.removeFirst(try check(count, "written", path))
+        for var rest in parts {
+            while !rest.isEmpty {
+                let count = unsafe rest.withUnsafeBytes { unsafe Glibc.write(file, $0.baseAddress, $0.count) }
+                rest = rest.slice(from: try check(count, "written", path), count: rest.count - count)
+            }
         }
         try check(fdatasync(file), "made durable", path)
     }

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
+public import Primitives
+
 /// A place for objects that are written once, each under a name that is never used again.
 ///
 /// A name is a path of parts with `/` between them, below the store's prefix. Every call has a deadline.
 /// - SeeAlso: docs/operations/object-store.md
 public protocol ObjectStore: Sendable {
     /// Returns once the object is durable. After a fault it may still appear, whole, at any later time.
-    func put(_ name: String, _ bytes: [UInt8]) async throws(ObjectStoreFault)
+    /// - Parameter parts: The object's bytes in order.
+    func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault)
 
     /// Exactly the bytes of `range`. They are not checked, so the caller needs checksums of its own.
-    func get(_ name: String, _ range: Range<Int>) async throws(ObjectStoreFault) -> [UInt8]
+    /// - Parameter range: Nil for the whole object, which may have `wholeByteCountMax` bytes.
+    func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes
 
     /// Up to `pageCount` objects whose names begin with `prefix` and follow `last`, in the order of their names' bytes.
     /// Only an empty page is the end.
@@ -17,11 +21,16 @@ public protocol ObjectStore: Sendable {
 
     /// Succeeds also if there is no such object.
     func delete(_ name: String) async throws(ObjectStoreFault)
+
+    /// What is set on the store that keeps deleted records, or can remove live ones, as sentences.
+    func hazards() async throws(ObjectStoreFault) -> [String]
 }
 
 public struct StoredObject: Hashable, Sendable {
     /// S3 lists no more at a time.
     public static let pageCount = 1_000
+    /// The largest object that can be read without a range.
+    public static let wholeByteCountMax = 256 << 20
 
     public let name: String
     public let byteCount: Int

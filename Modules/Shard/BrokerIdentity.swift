@@ -28,18 +28,21 @@ package struct BrokerIdentity: Sendable {
     package let tenants = TenantTable()
     /// The schema registry of this process, once it has started.
     package let registry = SchemaRegistrySlot()
+    /// Where tiered topics keep their records. Nil in a broker of a cluster that has no `myelin.store.url`.
+    package let store: NodeStore?
 
     package init(
         id: NodeID, clusterID: String, incarnation: IncarnationID, rack: String?, shardCount: Int,
         dataDirectory: String,
         hasAdvertisedListeners: Bool, settings: BrokerSettings, startedAt: Timestamp = .none,
-        stoppedInOrder: Bool = true, descriptorCountMax: Int = .max
+        stoppedInOrder: Bool = true, descriptorCountMax: Int = .max, store: NodeStore? = nil
     ) {
         (self.id, self.clusterID, self.incarnation, self.rack) = (id, clusterID, incarnation, rack)
         (self.shardCount, self.dataDirectory) = (shardCount, dataDirectory)
         (self.hasAdvertisedListeners, self.settings, self.startedAt) = (hasAdvertisedListeners, settings, startedAt)
         self.stoppedInOrder = stoppedInOrder
         self.descriptorCountMax = descriptorCountMax
+        self.store = store
     }
 
     /// The most replicas that the broker accepts. Each keeps a file open, and a quarter of all descriptors is reserved

@@ -3,6 +3,7 @@
 import Foundation
 import HTTPCalls
 import ObjectStorage
+import Primitives
 import Testing
 
 /// What every store must do. With `TEST_S3_ENDPOINT` it also runs against the bucket `test` of that server.
@@ -28,9 +29,10 @@ struct StoreConformanceTests {
     func ranges(kind: String) async throws {
         try await withStore(kind) { store in
             let (name, bytes) = ("a=b/c d+e&<f>", (0..<100_000).map { UInt8(truncatingIfNeeded: $0 * 7) })
-            try await store.put(name, bytes)
+            try await store.put(name, [SharedBytes(Array(bytes[..<7])), .empty, SharedBytes(Array(bytes[7...]))])
+            #expect(try await store.get(name, nil).array == bytes)
             for range in [0..<100_000, 0..<1, 99_999..<100_000, 123..<4_567] {
-                #expect(try await store.get(name, range) == Array(bytes[range]))
+                #expect(try await store.get(name, range).array == Array(bytes[range]))
             }
             for (name, range) in [(name, 99_999..<100_001), (name, 100_000..<100_001), ("other", 0..<1)] {
                 let fault = await #expect(throws: ObjectStoreFault.self) { try await store.get(name, range) }
@@ -44,7 +46,7 @@ struct StoreConformanceTests {
     func order(kind: String) async throws {
         try await withStore(kind) { store in
             let names = ["a-1/x", "a/b/1", "a/b/2", "a/c", "a0", "b/1"]
-            for name in names.reversed() { try await store.put(name, [1]) }
+            for name in names.reversed() { try await store.put(name, [[1]]) }
             #expect(try await store.list("", after: nil).map(\.name) == names)
             #expect(try await store.list("a/", after: "a/b/1").map(\.name) == ["a/b/2", "a/c"])
             #expect(try await store.list("a/b/2", after: nil).map(\.name) == ["a/b/2"])
@@ -55,7 +57,7 @@ struct StoreConformanceTests {
     @Test("deleting twice is no fault", arguments: kinds)
     func deletion(kind: String) async throws {
         try await withStore(kind) { store in
-            try await store.put("a/b", [1])
+            try await store.put("a/b", [[1]])
             for _ in 1...2 { try await store.delete("a/b") }
             #expect(try await store.list("", after: nil).isEmpty)
         }

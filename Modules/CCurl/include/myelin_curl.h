@@ -31,6 +31,8 @@ typedef struct {
     bool (*take_body)(void *owner, const char *bytes, size_t count);
     /// Fills `buffer` with up to `count` further bytes of an upload, and returns their number; 0 at its end.
     size_t (*give_upload)(void *owner, char *buffer, size_t count);
+    /// Begins an upload again, which libcurl repeats after the server has closed a reused connection.
+    void (*rewind_upload)(void *owner);
 } myelin_curl_callbacks;
 
 /// `callbacks` must outlive the transfer.

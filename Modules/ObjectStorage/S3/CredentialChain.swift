@@ -2,6 +2,7 @@
 
 internal import Foundation
 public import HTTPCalls
+internal import Primitives
 internal import Text
 internal import Transport
 
@@ -151,7 +152,7 @@ public actor CredentialChain {
         } catch {
             throw ObjectStoreFault(failureOf: request, error)
         }
-        try S3Answer(request, response).require([200])
+        try S3Answer(request: request, status: response.status, body: SharedBytes(response.body)).require([200])
         return response.body
     }
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Cryptography
 internal import Glibc
 public import HTTPCalls
-internal import Primitives
-internal import Text
+public import Primitives
 internal import Transport
 
 /// The objects below one prefix of a bucket, at Amazon or at another server of the S3 API.
@@ -16,13 +14,11 @@ public actor S3Store: ObjectStore {
     /// Deleted again at once, should a server keep it.
     private static let probeName = "checksum-probe"
 
-    private enum Checksum { case crc32c, md5 }
-
     private let origin, host, bucketPath, prefix, region: String
     private let credentials: CredentialChain
     private let client: HTTPClient
     /// The cheapest one that the server is known to check; nil before the first upload.
-    private var checksum: Checksum?
+    private var checksum: UploadChecksum?
 
     /// - Parameter endpoint: nil for Amazon. The bucket is in the path of any other server.
     /// - Parameter client: Sets the deadline of each request, and the trusted authorities.
@@ -40,35 +36,36 @@ public actor S3Store: ObjectStore {
 
     static func domain(of region: String) -> String { "\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")" }
 
-    public func put(_ name: String, _ bytes: [UInt8]) async throws(ObjectStoreFault) {
-        if checksum == nil { checksum = try await findChecksum() }
-        let header =
-            checksum == .crc32c
-            ? Self.header(crc: CRC32C.checksum(of: bytes))
-            : ["content-md5": Base64.encode(HashFunction.md5.hash(bytes))]
-        try await send("PUT", name, headers: header, body: bytes).require([200])
+    public nonisolated func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
+        let header = try await checkedChecksum().header(for: parts)
+        try await send("PUT", name, headers: header, body: parts).require([200])
     }
 
-    public func get(_ name: String, _ range: Range<Int>) async throws(ObjectStoreFault) -> [UInt8] {
-        guard !range.isEmpty else { return [] }
+    public nonisolated func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {
+        guard let range else {
+            let answer = try await send("GET", name, byteCountMax: StoredObject.wholeByteCountMax)
+            try answer.require([200])
+            return answer.body
+        }
+        guard !range.isEmpty else { return .empty }
         let headers = ["range": "bytes=\(range.lowerBound)-\(range.upperBound - 1)"]
         let answer = try await send("GET", name, headers: headers, expecting: range.count)
         // A server may answer 200 if the range is the whole object.
         try answer.require(range.lowerBound == 0 ? [200, 206] : [206])
-        guard answer.response.body.count == range.count else {
-            throw ObjectStoreFault(
-                .missing, "\(answer.request) gave \(answer.response.body.count) of \(range.count) bytes")
+        guard answer.body.count == range.count else {
+            throw ObjectStoreFault(.missing, "\(answer.request) gave \(answer.body.count) of \(range.count) bytes")
         }
-        return answer.response.body
+        return answer.body
     }
 
-    public func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
+    public nonisolated func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject]
+    {
         var query = ["list-type": "2", "prefix": self.prefix + prefix, "max-keys": "\(StoredObject.pageCount)"]
         query["start-after"] = last.map { self.prefix + $0 }
         while true {
             let answer = try await send("GET", nil, query: query)
             try answer.require([200])
-            let page = XMLElements(answer.response.body)
+            let page = answer.document
             let entries = page.all("Contents")
             let objects = entries.compactMap { entry -> StoredObject? in
                 guard let key = entry["Key"], key.hasPrefix(self.prefix), let size = entry["Size"].flatMap({ Int($0) })
@@ -87,15 +84,15 @@ public actor S3Store: ObjectStore {
         }
     }
 
-    public func delete(_ name: String) async throws(ObjectStoreFault) {
+    public nonisolated func delete(_ name: String) async throws(ObjectStoreFault) {
         let answer = try await send("DELETE", name)
         if answer.code != "NoSuchKey" { try answer.require([200, 204]) }
     }
 
-    /// What is set on the bucket that keeps deleted records, or can remove live ones, as sentences.
-    public func hazards() async throws(ObjectStoreFault) -> [String] {
-        let versioning = XMLElements(try await send("GET", nil, query: ["versioning": ""]).response.body)
-        let lifecycle = XMLElements(try await send("GET", nil, query: ["lifecycle": ""]).response.body)
+    /// Finds none where the credentials may not read the bucket's settings.
+    public nonisolated func hazards() async throws(ObjectStoreFault) -> [String] {
+        let versioning = try await send("GET", nil, query: ["versioning": ""]).document
+        let lifecycle = try await send("GET", nil, query: ["lifecycle": ""]).document
         let rules = lifecycle.all("Rule").filter { rule in
             let ruled = rule["Prefix"] ?? ""
             let expires = rule.all("Expiration").contains { $0["Days"] != nil || $0["Date"] != nil }
@@ -108,24 +105,28 @@ public actor S3Store: ObjectStore {
             }
     }
 
-    /// Some servers ignore a CRC32C or refuse its header. MD5 works everywhere, and costs 1.7 processor seconds a GiB.
-    private func findChecksum() async throws(ObjectStoreFault) -> Checksum {
-        let wrong = Self.header(crc: ~CRC32C.checksum(of: [0] as [UInt8]))
-        let answer = try await send("PUT", Self.probeName, headers: wrong, body: [0])
-        if ["BadDigest", "XAmzContentChecksumMismatch"].contains(answer.code) { return .crc32c }
-        try answer.require([200, 400, 501])
-        try await delete(Self.probeName)
-        return .md5
+    private func checkedChecksum() async throws(ObjectStoreFault) -> UploadChecksum {
+        if let checksum { return checksum }
+        let found = try await findChecksum()
+        checksum = found
+        return found
     }
 
-    private static func header(crc: UInt32) -> [String: String] {
-        ["x-amz-checksum-crc32c": Base64.encode([24, 16, 8, 0].map { UInt8(truncatingIfNeeded: crc >> $0) })]
+    /// Uploads one byte with the CRC32C of another. Some servers ignore a CRC32C, or refuse its header.
+    private func findChecksum() async throws(ObjectStoreFault) -> UploadChecksum {
+        let wrong = UploadChecksum.crc32c.header(for: [[1]])
+        let answer = try await send("PUT", Self.probeName, headers: wrong, body: [[0]])
+        if ["BadDigest", "XAmzContentChecksumMismatch"].contains(answer.code) { return .crc32c }
+        // Expired credentials, a wrong region and a full bucket also get 400, and say nothing about checksums.
+        try answer.require(answer.isAboutRequest ? [400, 501] : [200])
+        if answer.status == 200 { try await delete(Self.probeName) }
+        return .md5
     }
 
     /// - Parameter name: nil for the bucket.
     private nonisolated func send(
         _ method: String, _ name: String?, query: [String: String] = [:], headers: [String: String] = [:],
-        body: [UInt8] = [], expecting byteCount: Int = 0
+        body: [SharedBytes]? = nil, expecting byteCount: Int = 0, byteCountMax: Int = documentByteCountMax
     ) async throws(ObjectStoreFault) -> S3Answer {
         let path = name.map { "\(bucketPath)/\(prefix)\($0)" } ?? (bucketPath.isEmpty ? "/" : bucketPath)
         let signature = SignatureV4(method, path: path, query: query)
@@ -136,12 +137,13 @@ public actor S3Store: ObjectStore {
             throw ObjectStoreFault(.refused, "'\(origin)' is not a valid address")
         }
         var client = client
-        client.bodyByteCountMax = max(byteCount, Self.documentByteCountMax)
+        client.bodyByteCountMax = max(byteCount, byteCountMax)
         let request = "\(method) \(origin)\(path)"
         do {
-            let answer = S3Answer(request, try await client.send(method, location, headers: signed, body: body))
-            if [400, 403].contains(answer.response.status) { await credentials.doubt() }
-            return answer
+            let (status, bytes) = try await client.exchange(
+                method, location, headers: signed, upload: body, expecting: byteCount)
+            if [400, 403].contains(status) { await credentials.doubt() }
+            return S3Answer(request: request, status: status, body: bytes)
         } catch {
             throw ObjectStoreFault(failureOf: request, error)
         }

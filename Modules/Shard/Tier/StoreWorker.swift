@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import ObjectStorage
+package import Primitives
+
+/// Does for the shards what they must not wait for: the object store's requests, and work on many bytes. Threads do it
+/// in production, and events in the simulator. Shards use it through `ShardStore`.
+///
+/// Each method calls `then` exactly once, in a later round of `shard`, unless the process ends first.
+package protocol StoreWorker: Sendable {
+    /// Makes one try, within a deadline. Requests can overtake each other.
+    func send(_ request: StoreRequest, for shard: Int, then: @escaping @Sendable (BrokerShard, StoreOutcome) -> Void)
+    /// Runs `work`, which does no I/O, away from the shard's loop.
+    func compute<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, for shard: Int,
+        then: @escaping @Sendable (BrokerShard, Value) -> Void)
+}
+
+/// A call of `ObjectStore`, which says what each means.
+package enum StoreRequest: Sendable {
+    case put(String, [SharedBytes])
+    case get(String, Range<Int>?)
+    case list(prefix: String, after: String?)
+    case delete(String)
+    case hazards
+
+    /// Nil for `hazards`, which is not counted, and whose faults do not hinder the tier.
+    var operation: TierCounters.Operation? {
+        switch self {
+        case .put: .put
+        case .get: .get
+        case .list: .list
+        case .delete: .delete
+        case .hazards: nil
+        }
+    }
+
+    var uploadByteCount: Int {
+        guard case .put(_, let parts) = self else { return 0 }
+        return parts.reduce(0) { $0 + $1.count }
+    }
+}
+
+/// What a request has returned. The fields of other requests are empty.
+package struct StoreAnswer: Sendable {
+    package let bytes: SharedBytes
+    package let objects: [StoredObject]
+    package let hazards: [String]
+
+    package init(bytes: SharedBytes = .empty, objects: [StoredObject] = [], hazards: [String] = []) {
+        (self.bytes, self.objects, self.hazards) = (bytes, objects, hazards)
+    }
+}
+
+package typealias StoreOutcome = Result<StoreAnswer, ObjectStoreFault>
