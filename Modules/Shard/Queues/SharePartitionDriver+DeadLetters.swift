@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Metadata
 internal import NodeRuntime
 internal import Primitives
@@ -28,14 +29,15 @@ extension SharePartitionDriver {
                 limitedBy: "share dead letters")
             done([])
         }
-        guard shard.image.topic(named: topic) != nil else { return fail("topic '\(topic)' does not exist") }
-        guard shard.configs[.takesDeadLetters, of: topic] else {
-            return fail("topic '\(topic)' needs errors.deadletterqueue.group.enable=true")
+        if let defect = shard.configs.defect(ofQueuesDeadLetterTopic: topic, in: shard.image) {
+            return fail("topic '\(topic)' \(defect)")
         }
         readRecords(of: runs) { [self] found in
             guard let (records, end) = found else { return fail("the log cannot be read") }
             let (batches, count) = letters(for: records, of: runs, in: topic)
-            shard.storeDeadLetters(batches, in: topic, from: key.partition.index, for: client) { [self] failure in
+            shard.storeDeadLetters(
+                batches, in: topic, from: key.partition.index, for: client, as: client.principal.name
+            ) { [self] failure in
                 if let failure { return fail("topic '\(topic)' \(failure.reason)") }
                 shard.queues.totals.deadLetterCount += count
                 done(runs.map { $0.offsets.clamped(to: .zero..<end) }.filter { !$0.isEmpty })

@@ -2,8 +2,9 @@
 
 internal import ClusterSecurity
 internal import KafkaProtocol
-internal import Metadata
+package import Metadata
 internal import Primitives
+internal import Settings
 internal import StorageEngine
 package import WireProtocol
 
@@ -23,6 +24,22 @@ struct DeadLetterFailure: Error, Sendable {
     }
 }
 
+// Why a topic takes no dead letters, in words that complete "the dead-letter topic 'name' …"; nil if it takes them.
+extension EffectiveConfigs {
+    fileprivate func defect(ofDeadLetterTopic topic: String) -> String? {
+        let settings = PartitionSettings(self, topic: topic)
+        // This also rules out loops: a topic that has dead letters cannot receive any.
+        guard settings.schemas == nil else { return "validates schemas itself" }
+        return settings.compacts ? "is compacted, which would drop records" : nil
+    }
+
+    package func defect(ofQueuesDeadLetterTopic topic: String, in image: MetadataImage) -> String? {
+        guard image.topic(named: topic) != nil else { return "does not exist" }
+        guard self[.takesDeadLetters, of: topic] else { return "needs errors.deadletterqueue.group.enable=true" }
+        return defect(ofDeadLetterTopic: topic)
+    }
+}
+
 extension BrokerShard {
     /// How long one batch of dead letters may wait for the replicas of its partition.
     private static let deadLetterMilliseconds: Int64 = 5_000
@@ -34,10 +51,11 @@ extension BrokerShard {
     /// - Parameters:
     ///   - source: The partition that did not accept the records. It chooses the partition for the letters.
     ///   - client: The producer; nil where access is not controlled.
+    ///   - principal: The name of the user that usage and lineage show as the writer.
     ///   - done: Gets nil when every in-sync replica has all batches.
     func storeDeadLetters(
         _ batches: [SharedBytes], in topic: String, from source: PartitionIndex, for client: ClientIdentity?,
-        then done: @escaping (DeadLetterFailure?) -> Void
+        as principal: String, then done: @escaping (DeadLetterFailure?) -> Void
     ) {
         let finish = { (failure: DeadLetterFailure?) in
             done(failure.map { DeadLetterFailure(reason: $0.reason, isRetriable: $0.isRetriable, topic: topic) })
@@ -47,7 +65,7 @@ extension BrokerShard {
             guard batches.allSatisfy({ $0.count <= Self.deadLetterByteCountMax }) else {
                 throw DeadLetterFailure(reason: "takes no record of more than \(Self.deadLetterByteCountMax) bytes")
             }
-            send(batches[...], to: id, then: finish)
+            send(batches[...], to: id, as: principal, then: finish)
         } catch {
             finish(error)
         }
@@ -64,27 +82,25 @@ extension BrokerShard {
             guard isWaived else { throw DeadLetterFailure(reason: "may not be written by \(client.principal)") }
         }
         guard let found = image.topic(named: topic) else { throw DeadLetterFailure(reason: "does not exist") }
-        let settings = PartitionSettings(configs, topic: topic)
-        // This also rules out loops: a topic that has dead letters cannot receive any.
-        guard settings.schemas == nil else { throw DeadLetterFailure(reason: "validates schemas itself") }
-        guard !settings.compacts else { throw DeadLetterFailure(reason: "is compacted, which would drop records") }
+        if let defect = configs.defect(ofDeadLetterTopic: topic) { throw DeadLetterFailure(reason: defect) }
         return PartitionID(topic: found.id, index: PartitionIndex(source.rawValue % Int32(found.partitions.count)))
     }
 
     private func send(
-        _ batches: ArraySlice<SharedBytes>, to id: PartitionID, then done: @escaping (DeadLetterFailure?) -> Void
+        _ batches: ArraySlice<SharedBytes>, to id: PartitionID, as principal: String,
+        then done: @escaping (DeadLetterFailure?) -> Void
     ) {
         guard let batch = batches.first else { return done(nil) }
         let next = { [self] (failure: DeadLetterFailure?) in
-            if let failure { done(failure) } else { send(batches.dropFirst(), to: id, then: done) }
+            if let failure { done(failure) } else { send(batches.dropFirst(), to: id, as: principal, then: done) }
         }
         let leader = image.partition(id)?.leader ?? .none
-        guard leader != node.id else { return appendDeadLetters(batch, to: id, then: next) }
+        guard leader != node.id else { return appendDeadLetters(batch, to: id, as: principal, then: next) }
         guard let peerCalls, let endpoint = image.broker(leader)?.rpc else {
             return done(DeadLetterFailure(reason: "has no leader at the moment", isRetriable: true))
         }
         let request = Replicas.AppendDeadLettersRequest.with {
-            ($0.topicID, $0.partitionIndex, $0.batch) = (id.topic, id.index, batch)
+            ($0.topicID, $0.partitionIndex, $0.batch, $0.principal) = (id.topic, id.index, batch, principal)
         }
         peerCalls.call(
             leader, at: endpoint, Replicas.appendDeadLetters, request,
@@ -101,12 +117,13 @@ extension BrokerShard {
 
     /// Appends a batch as a producer with `acks=all` would, where this broker leads the partition.
     private func appendDeadLetters(
-        _ batch: SharedBytes, to id: PartitionID, then done: @escaping (DeadLetterFailure?) -> Void
+        _ batch: SharedBytes, to id: PartitionID, as principal: String,
+        then done: @escaping (DeadLetterFailure?) -> Void
     ) {
         let records = ProducedRecords(
             resolved: .known(id), bytes: batch, acks: .all, expectedEnd: nil,
             timeoutMilliseconds: Self.deadLetterMilliseconds, transactionalID: nil, version: 0, client: nil,
-            requestRate: nil)
+            principal: principal, requestRate: nil)
         ask(
             shard(of: id),
             { shard, reply in
@@ -128,7 +145,8 @@ extension BrokerShard {
     package func serve(
         _ request: Replicas.AppendDeadLettersRequest, reply: @escaping (Replicas.AppendDeadLettersResponse) -> Void
     ) {
-        appendDeadLetters(request.batch, to: PartitionID(topic: request.topicID, index: request.partitionIndex)) {
+        let id = PartitionID(topic: request.topicID, index: request.partitionIndex)
+        appendDeadLetters(request.batch, to: id, as: request.principal) {
             var response = Replicas.AppendDeadLettersResponse()
             (response.failure, response.isRetriable) = ($0?.reason ?? "", $0?.isRetriable ?? false)
             reply(response)

@@ -9,6 +9,8 @@ extension Replicas {
         public var partitionIndex = PartitionIndex(0)
         /// One record batch.
         public var batch = SharedBytes.empty
+        /// The user whose usage the batch counts as; empty if it is not known.
+        public var principal = ""
 
         public init() {}
 
@@ -16,6 +18,7 @@ extension Replicas {
             try visitor.field(1, "topicId", &topicID)
             try visitor.field(2, "partitionIndex", &partitionIndex)
             try visitor.field(3, "batch", &batch)
+            try visitor.field(4, "principal", &principal)
         }
     }
 
