@@ -97,7 +97,7 @@ public struct AlterConfigs: ControllerCommand {
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        state.decideEach(resources.map { ($0.target, $0.changes) }, validateOnly, groupBounds) {
+        state.decideEach(resources.map { ($0.target, $0.changes) }, validateOnly, groupBounds, using: &entropy) {
             target, changes throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = changes.map(\.name)
@@ -141,7 +141,7 @@ public struct ReplaceConfigs: ControllerCommand {
     public typealias Outcome = [Result<Done, AlterConfigRefusal>]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
-        state.decideEach(resources.map { ($0.target, $0.configs) }, validateOnly, groupBounds) {
+        state.decideEach(resources.map { ($0.target, $0.configs) }, validateOnly, groupBounds, using: &entropy) {
             target, configs throws(AlterConfigRefusal) in
             let resource = try state.resource(target)
             let names = configs.map(\.name)
@@ -176,21 +176,35 @@ extension MetadataImage {
     fileprivate func checkGroup(
         _ id: String, after records: [MetadataRecord], within bounds: GroupBounds
     ) throws(AlterConfigRefusal) {
-        var own = Dictionary(uniqueKeysWithValues: configEntries(of: .group(id)).map { ($0.name, $0.value) })
+        let (own, changed) = configs(of: .group(id), after: records)
+        do { try bounds.check(own, changed: changed.filter { own[$0] != nil }) } catch { throw .setting(error) }
+    }
+
+    /// The resource's own settings after `records`, and the names that those set or remove.
+    fileprivate func configs(
+        of resource: ConfigResource, after records: [MetadataRecord]
+    ) -> (own: [String: String], changed: [String]) {
+        var own = Dictionary(uniqueKeysWithValues: configEntries(of: resource).map { ($0.name, $0.value) })
         var changed: [String] = []
         for record in records {
-            if case .configRemoved(_, let name) = record { own[name] = nil }
-            guard case .configSet(_, let name, let value) = record else { continue }
-            own[name] = value
-            changed.append(name)
+            switch record {
+            case .configSet(_, let name, let value):
+                own[name] = value
+                changed.append(name)
+            case .configRemoved(_, let name):
+                own[name] = nil
+                changed.append(name)
+            default: break
+            }
         }
-        do { try bounds.check(own, changed: changed) } catch { throw .setting(error) }
+        return (own, changed)
     }
 }
 
 extension ControllerState {
     fileprivate func decideEach<Request>(
         _ resources: [(target: ConfigTarget, Request)], _ validateOnly: Bool, _ groupBounds: GroupBounds?,
+        using entropy: inout Entropy,
         _ decideOne: (ConfigTarget, Request) throws(AlterConfigRefusal) -> [MetadataRecord]
     ) -> Decision<[Result<Done, AlterConfigRefusal>]> {
         let counts = Dictionary(resources.map { ($0.target, 1) }, uniquingKeysWith: +)
@@ -201,15 +215,22 @@ extension ControllerState {
         let outcome = resources.map { target, request in
             Result { () throws(AlterConfigRefusal) in
                 guard counts[target] == 1 else { throw .duplicateResource }
-                let records = try decideOne(target, request)
+                var records = try decideOne(target, request)
                 if case .clientMetrics = target.kind { try draft.image.checkRoomForSubscription(target.name) }
                 if target.kind == .group, !records.isEmpty {
                     try image.checkGroup(target.name, after: records, within: bounds)
                     if image.configEntries(of: .group(target.name)).isEmpty { try groups.admit(target.name) }
                 }
-                if let check, target.kind == .topic, let topic = image.topic(named: target.name) {
-                    let violations = check.violations(topic, in: image, after: records)
+                if target.kind == .topic, let topic = image.topic(named: target.name) {
+                    let violations = check?.violations(topic, in: image, after: records) ?? []
                     guard violations.isEmpty else { throw .policies(violations) }
+                    let (own, changed) = image.configs(of: .topic(topic.name), after: records)
+                    do throws(SettingError) {
+                        records += try TierSwitch(self, topic: topic.name, own: own)
+                            .records(of: topic, changing: changed, using: &entropy)
+                    } catch {
+                        throw .setting(error)
+                    }
                 }
                 for record in records { draft.add(record) }
                 return Done()

@@ -62,13 +62,15 @@ extension MetadataImage {
     }
 
     /// Records for new partitions, numbered from `first`. The active replicas are in sync, and the first of them leads.
-    func newPartitions(of topic: TopicID, from first: Int, _ replicas: [[NodeID]]) -> [MetadataRecord] {
+    func newPartitions(of topic: TopicID, from first: Int, _ replicas: [[NodeID]], in epoch: LeaderEpoch = .zero)
+        -> [MetadataRecord]
+    {
         replicas.enumerated().map { position, replicas in
             let inSync = replicas.filter(isActive)
             return .partitionCreated(
                 PartitionRecord(
                     id: PartitionID(topic: topic, index: PartitionIndex(Int32(first + position))),
-                    replicas: replicas, inSyncReplicas: inSync, leader: inSync.first ?? .none))
+                    replicas: replicas, inSyncReplicas: inSync, leader: inSync.first ?? .none, leaderEpoch: epoch))
         }
     }
 

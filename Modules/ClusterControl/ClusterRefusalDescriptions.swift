@@ -22,6 +22,9 @@ extension RegisterBrokerRefusal: CustomStringConvertible {
                 + "controller.quorum.bootstrap.servers or use another folder"
         case .duplicateID(let id):
             "broker \(id) is running already: give this one another node.id, or stop the other and try again"
+        case .noStore: "the cluster has tiered topics, and this broker has no object store: set myelin.store.url"
+        case .otherStore(let other, let store):
+            "the cluster has tiered topics, and broker \(other) keeps them in \(store): set myelin.store.url to that"
         case .copiedDirectory(let other):
             "the data folder is a copy of broker \(other)'s: start with an empty folder"
         case .clockSkew(let milliseconds, let limit):

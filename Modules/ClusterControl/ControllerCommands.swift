@@ -7,7 +7,8 @@ public enum ControllerCommands {
     public static let all: [any ControllerCommand.Type] = [
         AllocateProducerIDs.self, AlterAccessEntries.self, AlterClientQuotas.self, AlterConfigs.self,
         AlterPartitionReassignments.self, AlterPartitions.self, AlterPolicies.self, AlterRoles.self,
-        AlterScramCredentials.self, AlterTopics.self, BalanceStep.self, BrokerHeartbeat.self, CreatePartitions.self,
+        AlterScramCredentials.self, AlterTopics.self, BalanceStep.self, BrokerHeartbeat.self, CommitTier.self,
+        CreatePartitions.self,
         CreateTopics.self, DeleteTopics.self, DescribeSettings.self, DrainBroker.self, ElectLeaders.self,
         EnsureInternalTopic.self, FenceBrokers.self, RaiseInternalReplication.self, RebalanceLeaders.self,
         RegisterBroker.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self, RotateScramCredential.self,

@@ -172,7 +172,10 @@ struct TopicPlan {
         quotas = PartitionQuotaCheck(state.image)
     }
 
-    mutating func add(_ topic: NewTopic, using entropy: inout Entropy) throws(CreateTopicRefusal) -> CreatedTopic {
+    /// - Parameter folder: The folder of a restored topic. Any other tiered topic gets a new one.
+    mutating func add(
+        _ topic: NewTopic, in folder: TierFolder? = nil, firstEpoch: LeaderEpoch = .zero, using entropy: inout Entropy
+    ) throws(CreateTopicRefusal) -> CreatedTopic {
         try checkName(topic.name)
         let replicas = try replicas(of: topic, using: &entropy)
         try checkRoom(for: replicas.count)
@@ -183,7 +186,13 @@ struct TopicPlan {
             topic.name, partitionCount: replicas.count, replicationFactor: replicas[0].count, overrides)
         if let violations, !violations.isEmpty { throw .policies(violations) }
         let id = state.image.freshTopicID(using: &entropy)
-        record(topic.name, id, replicas, overrides)
+        let tier = TierSwitch(state, topic: topic.name, own: Dictionary(uniqueKeysWithValues: overrides))
+        if tier.isOn {
+            do { try tier.checkSwitchingOn() } catch { throw .config(error) }
+            let folder = folder ?? TierFolder(name: topic.name, id: TopicID.random(using: &entropy))
+            records.append(.tierSet(folder, .live(id)))
+        }
+        record(topic.name, id, replicas, overrides, firstEpoch)
         return CreatedTopic(
             name: topic.name, id: id, partitionCount: Int32(replicas.count),
             replicationFactor: Int16(replicas[0].count),
@@ -258,13 +267,14 @@ struct TopicPlan {
     }
 
     private mutating func record(
-        _ name: String, _ id: TopicID, _ replicas: [[NodeID]], _ configs: [(name: String, value: String)]
+        _ name: String, _ id: TopicID, _ replicas: [[NodeID]], _ configs: [(name: String, value: String)],
+        _ firstEpoch: LeaderEpoch
     ) {
         records.append(.topicCreated(TopicRecord(name: name, id: id)))
         for config in configs {
             records.append(.configSet(.topic(name), name: config.name, value: config.value))
         }
-        records += state.image.newPartitions(of: id, from: 0, replicas)
+        records += state.image.newPartitions(of: id, from: 0, replicas, in: firstEpoch)
         partitionCount += replicas.count
         quotas.add(replicas.count, to: name)
         for index in candidates.indices {

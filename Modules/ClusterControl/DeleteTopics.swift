@@ -18,6 +18,8 @@ public enum DeleteTopicRefusal: Error, Hashable, Sendable, Codable {
 }
 
 /// Deletes topics with their partitions and configuration. Each one succeeds or is refused independently.
+///
+/// A tiered topic leaves its folder behind, from which `RestoreTopic` can bring it back.
 public struct DeleteTopics: ControllerCommand {
     public static var name: String { "DeleteTopics" }
 
@@ -43,6 +45,13 @@ public struct DeleteTopics: ControllerCommand {
             guard deleted.insert(topic.id).inserted else {
                 decision.outcome.append(.failure(.duplicate(reference)))
                 continue
+            }
+            if let tier = state.image.tier(of: topic.id) {
+                let remains = TopicRemains(
+                    name: topic.name, partitionCount: Int32(topic.partitions.count),
+                    replicationFactor: Int16(topic.partitions[0].targetReplicas.count),
+                    configs: state.image.ownConfigs(of: topic.name))
+                decision.records.append(state.retirement(of: tier, from: topic, leaving: remains))
             }
             decision.records.append(.topicRemoved(topic.id))
             decision.outcome.append(.success(DeletedTopic(name: topic.name, id: topic.id)))

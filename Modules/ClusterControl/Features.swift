@@ -16,9 +16,10 @@ public enum Features {
     /// reassignments, draining and losses. Level 3 adds client quotas and client metrics subscriptions. Level 4 adds
     /// credentials, roles and access rules. Level 5 adds topic policies. Level 6 adds the settings of schema
     /// validation. Level 7 adds quotas of tenants. Level 8 adds access rules that are bound to a topic, and a user's
-    /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups.
+    /// second credential. Level 9 adds the consumer protocol, share groups and the settings of groups. Level 10
+    /// adds the tier.
     /// A level can be lowered as long as nothing that it added is in use.
-    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 9)
+    public static let metadata = FeatureRange(name: "myelin.metadata", levelMin: 1, levelMax: 10)
     /// From this level of `metadata` on a cluster may have several brokers.
     static let clusterLevel: Int16 = 2
     /// From this level of `metadata` on there may be client quotas and subscriptions to metrics of clients.
@@ -35,6 +36,8 @@ public enum Features {
     static let bindingLevel: Int16 = 8
     /// From this level of `metadata` on there may be groups of the consumer protocol, share groups, and their settings.
     public static let groupLevel: Int16 = 9
+    /// From this level of `metadata` on topics may be tiered.
+    public static let tierLevel: Int16 = 10
 
     /// The transaction protocol version (KIP-890). At level 2, Produce adds partitions implicitly and every end of a
     /// transaction raises the producer's epoch. Brokers also serve clients that do not use this level.
@@ -94,6 +97,7 @@ extension MetadataImage {
 
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
+        if level < Features.tierLevel, hasTiers { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }

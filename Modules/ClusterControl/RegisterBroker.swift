@@ -21,6 +21,10 @@ public enum RegisterBrokerRefusal: Error, Hashable, Sendable, Codable {
     case clockSkew(milliseconds: Int64, limit: Int64)
     /// The cluster's metadata level does not support a second broker.
     case levelTooLow(Int16, needed: Int16)
+    /// The cluster has tiered topics, and the broker has no object store.
+    case noStore
+    /// The cluster has tiered topics, and this running broker has another object store.
+    case otherStore(of: NodeID, store: String)
 }
 
 /// Registers a broker, for the first time or after a restart.
@@ -44,11 +48,14 @@ public struct RegisterBroker: ControllerCommand {
     public var previousEpoch: BrokerEpoch?
     /// The broker's wall clock. `.none` disables the check for clock skew.
     public var time: Timestamp
+    /// The URL of the broker's object store, in one spelling; nil if it has none.
+    public var store: String?
 
     public init(
         id: NodeID, incarnation: IncarnationID, listeners: [BrokerListener], rack: String? = nil,
         features: [FeatureRange] = Features.supported, rpc: RPCEndpoint? = nil, cluster: ClusterID? = nil,
-        directory: IncarnationID? = nil, previousEpoch: BrokerEpoch? = nil, time: Timestamp = .none
+        directory: IncarnationID? = nil, previousEpoch: BrokerEpoch? = nil, time: Timestamp = .none,
+        store: String? = nil
     ) {
         self.id = id
         self.incarnation = incarnation
@@ -60,6 +67,7 @@ public struct RegisterBroker: ControllerCommand {
         self.directory = directory
         self.previousEpoch = previousEpoch
         self.time = time
+        self.store = store
     }
 
     /// The epoch of this registration. Registering one incarnation twice gives the same epoch and writes nothing.
@@ -83,7 +91,7 @@ public struct RegisterBroker: ControllerCommand {
             id: id, epoch: epoch, incarnation: incarnation, listeners: listeners, rack: rack,
             features: features.sorted { $0.name < $1.name }, isFenced: isFenced, rpc: rpc, directory: directory,
             isDraining: known?.isDraining ?? false,
-            followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false)
+            followsOrderlyStop: known.map { departure(of: $0) == .clean } ?? false, store: store)
     }
 
     /// Moves the restarted broker's leaderships to others. At metadata level 1 it keeps them, with the new leader epoch
@@ -108,6 +116,20 @@ public struct RegisterBroker: ControllerCommand {
 extension RegisterBroker {
     private func refusal(on state: ControllerState) -> RegisterBrokerRefusal? {
         listenerRefusal ?? identityRefusal(on: state) ?? clockRefusal(on: state) ?? featureRefusal(on: state.image)
+            ?? storeRefusal(on: state)
+    }
+
+    /// Compares with running brokers only, so that a stopped cluster can move to a copy of its store.
+    private func storeRefusal(on state: ControllerState) -> RegisterBrokerRefusal? {
+        guard state.image.hasTiers else { return nil }
+        guard store != nil else { return .noStore }
+        for other in state.image.brokers() where other.id != id && !other.isInControlledShutdown {
+            guard let theirs = other.store, theirs != store else { continue }
+            if state.sessions.isLive(other.id, other.epoch, at: state.now) {
+                return .otherStore(of: other.id, store: theirs)
+            }
+        }
+        return nil
     }
 
     private var listenerRefusal: RegisterBrokerRefusal? {

@@ -20,6 +20,7 @@ public enum SettingError: Error, Hashable, Sendable, Codable {
     case outOfBounds(name: String, value: Int64, min: Int64, max: Int64)
     /// The value must be lower than that of another setting.
     case notBelow(name: String, value: Int64, other: String, otherValue: Int64)
+    case tier(TierProblem)
 }
 
 extension SettingError: CustomStringConvertible {
@@ -41,6 +42,7 @@ extension SettingError: CustomStringConvertible {
                 + "(\(GroupBounds.names(bounding: name).min), \(GroupBounds.names(bounding: name).max))"
         case .notBelow(let name, let value, let other, let otherValue):
             "\(name) is \(value) and must be lower than \(other), which is \(otherValue)"
+        case .tier(let problem): problem.description
         }
     }
 }

@@ -3,7 +3,7 @@
 /// Settings of topics. A setting that inherits from a broker setting has no default of its own.
 let topicSettings: [SettingDefinition] =
     topicSizeSettings + topicTimeSettings + topicContentSettings + topicCompactionSettings
-    + schemaValidationSettings + topicUnusedSettings
+    + topicTierSettings + schemaValidationSettings + topicUnusedSettings
 
 private let topicSizeSettings: [SettingDefinition] = [
     SettingDefinition(
@@ -111,12 +111,7 @@ private let topicUnusedSettings: [SettingDefinition] = [
     unused(
         "flush.ms", .long, "9223372036854775807", .atLeast(0),
         "Time after which the log is synchronized; every acknowledged record is anyway."),
-    unused("local.retention.bytes", .long, "-2", .atLeast(-2), "Bytes of a tiered topic kept on local disks."),
-    unused("local.retention.ms", .long, "-2", .atLeast(-2), "Age up to which a tiered topic is on local disks."),
     unused("preallocate", .boolean, "false", .any, "Whether segments are preallocated; they always are."),
-    unused("remote.log.copy.disable", .boolean, "false", .any, "Whether copying to tiered storage stops."),
-    unused("remote.log.delete.on.disable", .boolean, "false", .any, "Whether ending tiering removes what it stored."),
-    unused("remote.storage.enable", .boolean, "false", .oneOf(["false"]), "Whether the topic is tiered; it cannot be."),
     unused("segment.jitter.ms", .long, "0", .atLeast(0), "Random time taken off the age at which segments close."),
 ]
 

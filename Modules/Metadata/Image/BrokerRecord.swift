@@ -41,12 +41,14 @@ public struct BrokerRecord: Hashable, Sendable {
     /// Whether the previous registration ended in a clean shutdown and nothing was lost since. An older copy of the
     /// data folder cannot claim this.
     public var followsOrderlyStop: Bool
+    /// The URL of the broker's object store; nil if it has none.
+    public var store: String?
 
     public init(
         id: NodeID, epoch: BrokerEpoch, incarnation: IncarnationID, listeners: [BrokerListener], rack: String? = nil,
         features: [FeatureRange] = [], isFenced: Bool = true, rpc: RPCEndpoint? = nil,
         directory: IncarnationID? = nil, isInControlledShutdown: Bool = false, isDraining: Bool = false,
-        followsOrderlyStop: Bool = false
+        followsOrderlyStop: Bool = false, store: String? = nil
     ) {
         self.id = id
         self.epoch = epoch
@@ -60,6 +62,7 @@ public struct BrokerRecord: Hashable, Sendable {
         self.isInControlledShutdown = isInControlledShutdown
         self.isDraining = isDraining
         self.followsOrderlyStop = followsOrderlyStop
+        self.store = store
     }
 
     /// Whether the broker may lead and be in sync: it is neither fenced nor shutting down.

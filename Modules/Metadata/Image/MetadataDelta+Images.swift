@@ -24,6 +24,8 @@ extension MetadataDelta {
             .filter { old.featureLevel($0) != new.featureLevel($0) }.sorted()
         losses = Set((old.losses() + new.losses()).map(\.partition))
             .filter { old.losses(of: $0) != new.losses(of: $0) }.sorted()
+        tiers = Set((old.tiers() + new.tiers()).compactMap(\.topic)).flatMap { new.topic($0)?.partitionIDs ?? [] }
+            .filter { new.hasOtherTier($0, than: old) }.sorted()
         quotas = Set(old.quotas().map(\.entity)).union(new.quotas().map(\.entity))
             .filter { old.hasOtherQuotas($0, than: new) }.sorted()
         hasOtherSecurity = old.security != new.security

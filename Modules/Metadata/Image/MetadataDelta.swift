@@ -34,6 +34,8 @@ public struct MetadataDelta: Hashable, Sendable {
     public internal(set) var features: [String] = []
     /// Partitions with a new or updated loss manifest, sorted.
     public internal(set) var losses: [PartitionID] = []
+    /// Existing partitions whose pointer or folder in the tier changed, sorted.
+    public internal(set) var tiers: [PartitionID] = []
     /// Entities whose own quotas changed.
     public internal(set) var quotas: [QuotaEntity] = []
     /// Whether access rules, roles or credentials changed.
@@ -46,7 +48,7 @@ public struct MetadataDelta: Hashable, Sendable {
 
     public var isEmpty: Bool {
         removedTopics.isEmpty && topics.isEmpty && configs.isEmpty && brokers.isEmpty && features.isEmpty
-            && losses.isEmpty && quotas.isEmpty && !hasOtherSecurity && !hasOtherPolicies
+            && losses.isEmpty && tiers.isEmpty && quotas.isEmpty && !hasOtherSecurity && !hasOtherPolicies
     }
 }
 
@@ -62,6 +64,9 @@ public struct MetadataDeltaRecorder: Sendable {
     private var brokers: Set<NodeID> = []
     private var features: Set<String> = []
     private var losses: Set<PartitionID> = []
+    /// Folders whose state was touched, and partitions whose pointer was, under the id of their folder.
+    private var folders: Set<TopicID> = []
+    private var pointers: [TopicID: Set<PartitionIndex>] = [:]
     private var quotas: Set<QuotaEntity> = []
     private var hasOtherSecurity = false
 
@@ -98,6 +103,7 @@ public struct MetadataDeltaRecorder: Sendable {
         delta.brokers = brokers.filter { old.broker($0) != image.broker($0) }.sorted()
         delta.features = features.filter { old.featureLevel($0) != image.featureLevel($0) }.sorted()
         delta.losses = losses.filter { old.losses(of: $0) != image.losses(of: $0) }.sorted()
+        delta.tiers = touchedInTiers().filter { image.hasOtherTier($0, than: old) }.sorted()
         delta.hasOtherSecurity = hasOtherSecurity && old.security != image.security
         delta.hasOtherPolicies = old.policies != image.policies
         delta.quotas = quotas.filter { old.hasOtherQuotas($0, than: image) }.sorted()
@@ -121,7 +127,24 @@ public struct MetadataDeltaRecorder: Sendable {
         case .clientQuotaChanged(let entity, _, _): quotas.insert(entity)
         case .security: hasOtherSecurity = true
         case .policySet, .policyRemoved: break
+        case .tierSet(let folder, _): folders.insert(folder.id)
+        case .tierCommitted(let folder, let index, _): pointers[folder, default: []].insert(index)
+        case .tierRemoved(let folder): folders.insert(folder)
         }
+    }
+
+    private func touchedInTiers() -> Set<PartitionID> {
+        var touched: Set<PartitionID> = []
+        for folder in folders {
+            for case let topic? in [old.tier(inFolder: folder)?.topic, image.tier(inFolder: folder)?.topic] {
+                touched.formUnion(image.topic(topic)?.partitionIDs ?? [])
+            }
+        }
+        for (folder, indexes) in pointers {
+            guard let topic = image.tier(inFolder: folder)?.topic else { continue }
+            touched.formUnion(indexes.map { PartitionID(topic: topic, index: $0) })
+        }
+        return touched
     }
 
     private mutating func note(_ partition: PartitionID) {

@@ -15,6 +15,7 @@ public enum ReplayError: Error, Hashable, Sendable {
     case brokerUnknown(NodeID, BrokerEpoch)
     /// Producer ids would be given out twice.
     case producerIDsReused(next: ProducerID, known: ProducerID)
+    case tierUnknown(folder: TopicID)
 }
 
 extension MetadataImage {
@@ -51,6 +52,11 @@ extension MetadataImage {
         case .policySet(let policy):
             policies = (policies.filter { $0.name != policy.name } + [policy]).sorted { $0.name < $1.name }
         case .policyRemoved(let name): policies.removeAll { $0.name == name }
+        case .tierSet(let folder, let state): tierCatalog.set(state, of: folder)
+        case .tierCommitted(let folder, let index, let pointer):
+            guard tier(inFolder: folder) != nil else { throw .tierUnknown(folder: folder) }
+            tierCatalog.byFolder[folder]?.pointersByIndex[index] = pointer
+        case .tierRemoved(let folder): tierCatalog.remove(folder)
         }
     }
 

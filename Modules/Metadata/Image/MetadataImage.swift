@@ -84,6 +84,7 @@ public struct MetadataImage: Equatable, Sendable {
     var quotasByEntity: TreeDictionary<QuotaEntity, TreeDictionary<QuotaKey, Double>> = [:]
     /// Partitions by `TopicNamespace.tenant(of:)`, derived from the topics.
     var partitionCountsByTenant: TreeDictionary<String, Int> = [:]
+    var tierCatalog = TierCatalog()
     /// Access rules, roles and credentials.
     public internal(set) var security = SecurityImage()
     /// The topic policies, sorted by name.

@@ -33,6 +33,9 @@ private enum RecordType: UInt32 {
     case accessEntryBound = 24
     case accessEntriesUnbound = 25
     case scramCredentialAdded = 26
+    case tierSet = 27
+    case tierCommitted = 28
+    case tierRemoved = 29
 }
 
 extension MetadataRecord {
@@ -95,6 +98,9 @@ extension MetadataRecord {
         case .security(.decoySecretSet): .decoySecretSet
         case .policySet: .policySet
         case .policyRemoved: .policyRemoved
+        case .tierSet: .tierSet
+        case .tierCommitted: .tierCommitted
+        case .tierRemoved: .tierRemoved
         }
     }
 
@@ -105,7 +111,7 @@ extension MetadataRecord {
             fields.id(2, high: topic.id.high, low: topic.id.low)
         case .partitionCreated(let partition): partition.write(into: &fields)
         case .partitionChanged(let change): change.write(into: &fields)
-        case .topicRemoved(let id): fields.id(1, high: id.high, low: id.low)
+        case .topicRemoved(let id), .tierRemoved(let id): fields.id(1, high: id.high, low: id.low)
         case .configSet(let resource, let name, let value):
             resource.write(into: &fields)
             fields.text(4, name)
@@ -140,6 +146,14 @@ extension MetadataRecord {
         case .security(let record): record.write(into: &fields)
         case .policySet(let policy): policy.write(into: &fields)
         case .policyRemoved(let name): fields.text(1, name)
+        case .tierSet(let folder, let state):
+            fields.id(1, high: folder.id.high, low: folder.id.low)
+            fields.text(2, folder.name)
+            state.write(into: &fields)
+        case .tierCommitted(let folder, let index, let pointer):
+            fields.id(1, high: folder.high, low: folder.low)
+            fields.integerUnlessZero(2, index.rawValue)
+            pointer.write(into: &fields)
         }
     }
 
@@ -188,12 +202,18 @@ extension MetadataRecord {
         case .decoySecretSet: .security(.decoySecretSet(try fields.bytes(1)))
         case .policySet: .policySet(try TopicPolicy(reading: fields))
         case .policyRemoved: .policyRemoved(try fields.text(1))
+        case .tierSet:
+            .tierSet(TierFolder(name: try fields.text(2), id: try fields.topicID(1)), try TierState(reading: fields))
+        case .tierCommitted:
+            .tierCommitted(
+                folder: try fields.topicID(1), try fields.partitionID().index, try TierPointer(reading: fields))
+        case .tierRemoved: .tierRemoved(folder: try fields.topicID(1))
         }
     }
 }
 
 extension FieldReader {
-    fileprivate func topicID(_ number: UInt32) throws(DecodeError) -> TopicID {
+    func topicID(_ number: UInt32) throws(DecodeError) -> TopicID {
         let (high, low) = try id(number)
         return TopicID(high: high, low: low)
     }
@@ -333,6 +353,7 @@ extension BrokerRecord {
         fields.flag(11, isInControlledShutdown)
         fields.flag(12, isDraining)
         fields.flag(13, followsOrderlyStop)
+        if let store { fields.text(14, store) }
     }
 
     fileprivate init(reading fields: FieldReader) throws(DecodeError) {
@@ -347,7 +368,7 @@ extension BrokerRecord {
             },
             isFenced: fields.has(7), rpc: fields.has(8) ? try RPCEndpoint(reading: fields) : nil,
             directory: try fields.optionalIncarnation(10), isInControlledShutdown: fields.has(11),
-            isDraining: fields.has(12), followsOrderlyStop: fields.has(13))
+            isDraining: fields.has(12), followsOrderlyStop: fields.has(13), store: try fields.optionalText(14))
     }
 }
 

@@ -36,6 +36,12 @@ public enum MetadataRecord: Hashable, Sendable {
     case policySet(TopicPolicy)
     /// Removes the policy with this name.
     case policyRemoved(String)
+    /// Adds a folder of the object store, or changes its state. Its pointers stay while its topic can come back.
+    case tierSet(TierFolder, TierState)
+    /// The new pointer of a partition in the folder with this id.
+    case tierCommitted(folder: TopicID, PartitionIndex, TierPointer)
+    /// The cluster has no more objects in the folder with this id.
+    case tierRemoved(folder: TopicID)
 }
 
 /// A topic's name and id; its partitions follow in records of their own.

@@ -99,7 +99,7 @@ public struct MetadataSnapshot: Equatable, Sendable {
 
 extension MetadataImage {
     /// Records that make this image from an empty one: features, brokers, producer ids, configuration, client
-    /// quotas, credentials, roles and access rules, policies, topics by name with their losses.
+    /// quotas, credentials, roles and access rules, policies, topics by name with their losses, tiers by folder.
     public func records() -> [MetadataRecord] {
         var records: [MetadataRecord] = features().map { .featureLevelSet(name: $0.name, level: $0.level) }
         records += brokers().map { .brokerRegistered($0) }
@@ -117,6 +117,10 @@ extension MetadataImage {
         for topic in topicsByName() {
             records += topic.records()
             records += (lossesByTopic[topic.id] ?? []).map { .lossRecorded($0) }
+        }
+        for tier in tiers() {
+            records.append(.tierSet(tier.folder, tier.state))
+            records += tier.pointers().map { .tierCommitted(folder: tier.folder.id, $0.index, $0.pointer) }
         }
         return records
     }

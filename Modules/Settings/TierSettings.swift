@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Broker settings of the object store, and of the tier in it.
+let tierSettings: [SettingDefinition] = storeSettings + tierWorkSettings + tierDefaultSettings
+
+private let storeSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "myelin.store.url", .string, default: nil, .nonEmpty,
+        meaning: "Object store of tiered topics, the same on every broker: s3://BUCKET/PREFIX or file:///FOLDER. Not "
+            + "set: a standalone node uses a folder inside its data folder, and a cluster has no tier."),
+    SettingDefinition(
+        "myelin.store.endpoint", .string, default: nil, .nonEmpty,
+        meaning: "URL of an S3 server other than Amazon's, such as https://minio.example.com:9000."),
+    SettingDefinition(
+        "myelin.store.region", .string, default: nil, .nonEmpty,
+        meaning: "Region of the bucket. Not set: AWS_REGION, or else us-east-1."),
+    SettingDefinition(
+        "myelin.store.request.timeout.ms", .int, default: "60000", .atLeast(100), .milliseconds,
+        meaning: "Time after which a request to the object store has failed."),
+    SettingDefinition(
+        "myelin.store.instance.metadata.url", .string, default: nil, .nonEmpty,
+        meaning: "URL of the machine's instance metadata service, which is asked for credentials if there are no "
+            + "others. Not set: it is never asked."),
+]
+
+private let tierWorkSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "remote.log.manager.task.interval.ms", .long, default: "1000", .atLeast(1), .milliseconds,
+        meaning: "Interval at which a broker looks for work in the tier: uploads, retention and garbage."),
+    SettingDefinition(
+        "remote.log.manager.copy.max.bytes.per.second", .long, default: "9223372036854775807", .atLeast(1), .bytes,
+        scope: .clusterWide, meaning: "Bytes per second that a broker uploads at most."),
+    SettingDefinition(
+        "myelin.tier.read.buffer.bytes", .long, default: "268435456", .atLeast(1_048_576), .bytes,
+        meaning: "Memory in which a broker reads ahead from the object store."),
+    SettingDefinition(
+        "myelin.tier.deleted.retention.ms", .long, default: "86400000", .atLeast(0), .milliseconds,
+        scope: .clusterWide,
+        meaning: "How long a deleted tiered topic can be restored. Its objects are removed afterwards."),
+    unused(
+        "remote.log.storage.system.enable", .boolean, "true", .any,
+        "Whether topics can be tiered; they can if there is a store."),
+]
+
+/// Broker settings that supply the defaults of `topicTierSettings`.
+private let tierDefaultSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "log.local.retention.bytes", .long, default: "-2", .atLeast(-2), .bytes, scope: .clusterWide,
+        meaning: "Default of local.retention.bytes."),
+    SettingDefinition(
+        "log.local.retention.ms", .long, default: "-2", .atLeast(-2), .milliseconds, scope: .clusterWide,
+        meaning: "Default of local.retention.ms."),
+    SettingDefinition(
+        "myelin.tier.piece.bytes", .int, default: "33554432", pieceByteCounts, .bytes, scope: .clusterWide,
+        meaning: "Default of the topic setting of this name."),
+    SettingDefinition(
+        "myelin.tier.upload.interval.ms", .long, default: "3600000", .atLeast(1), .milliseconds, scope: .clusterWide,
+        meaning: "Default of the topic setting of this name."),
+]
+
+/// A broker holds a whole piece in memory while it uploads it.
+private let pieceByteCounts = AllowedValues.between(1_024, 33_554_432)
+
+let topicTierSettings: [SettingDefinition] = [
+    SettingDefinition(
+        "remote.storage.enable", .boolean, default: "false",
+        meaning: "Whether the topic is tiered: its records are copied to the object store, and read from there once "
+            + "the brokers have freed them."),
+    SettingDefinition(
+        "local.retention.bytes", .long, default: nil, .atLeast(-2), .bytes, from: ["log.local.retention.bytes"],
+        meaning: "Size of a tiered partition past which brokers free the segments that are in the object store. "
+            + "-1: no limit. -2: retention.bytes."),
+    SettingDefinition(
+        "local.retention.ms", .long, default: nil, .atLeast(-2), .milliseconds, from: ["log.local.retention.ms"],
+        meaning: "Age past which brokers free the segments that are in the object store. -1: never. -2: retention.ms."),
+    SettingDefinition(
+        "remote.log.copy.disable", .boolean, default: "false",
+        meaning: "Whether uploads stop. What is in the object store stays readable."),
+    SettingDefinition(
+        "remote.log.delete.on.disable", .boolean, default: "false",
+        meaning: "Whether the tier may be switched off, which deletes the records that only the object store has."),
+    SettingDefinition(
+        "myelin.tier.piece.bytes", .int, default: nil, pieceByteCounts, .bytes, from: ["myelin.tier.piece.bytes"],
+        meaning: "Bytes of records that are uploaded as one object."),
+    SettingDefinition(
+        "myelin.tier.upload.interval.ms", .long, default: nil, .atLeast(1), .milliseconds,
+        from: ["myelin.tier.upload.interval.ms"],
+        meaning: "Time after which records are uploaded even if they do not fill a piece."),
+]
+
+extension BrokerKey where Value == String? {
+    public static var storeURL: Self { Self("myelin.store.url") }
+    public static var storeEndpoint: Self { Self("myelin.store.endpoint") }
+    public static var storeRegion: Self { Self("myelin.store.region") }
+    public static var storeInstanceMetadataURL: Self { Self("myelin.store.instance.metadata.url") }
+}
+
+extension BrokerKey where Value == Int {
+    public static var storeRequestTimeoutMilliseconds: Self { Self("myelin.store.request.timeout.ms") }
+    public static var tierTaskIntervalMilliseconds: Self { Self("remote.log.manager.task.interval.ms") }
+    /// The largest number means without limit.
+    public static var tierCopyBytesPerSecondMax: Self { Self("remote.log.manager.copy.max.bytes.per.second") }
+    public static var tierReadBufferBytes: Self { Self("myelin.tier.read.buffer.bytes") }
+    public static var tierDeletedRetentionMilliseconds: Self { Self("myelin.tier.deleted.retention.ms") }
+}
+
+extension TopicKey where Value == Bool {
+    public static var isTiered: Self { Self("remote.storage.enable") }
+    public static var tierCopyIsDisabled: Self { Self("remote.log.copy.disable") }
+    public static var tierDeletesOnDisable: Self { Self("remote.log.delete.on.disable") }
+}
+
+extension TopicKey where Value == Int {
+    /// −1: no limit. −2: `retentionBytes`.
+    public static var localRetentionBytes: Self { Self("local.retention.bytes") }
+    /// −1: never. −2: `retentionMilliseconds`.
+    public static var localRetentionMilliseconds: Self { Self("local.retention.ms") }
+    public static var tierPieceBytes: Self { Self("myelin.tier.piece.bytes") }
+    public static var tierUploadIntervalMilliseconds: Self { Self("myelin.tier.upload.interval.ms") }
+}
