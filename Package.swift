@@ -125,6 +125,7 @@ let modules: [Target] = [
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),
     module("ShareGroups", .on, ["Primitives"]),
+    module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),
@@ -176,8 +177,8 @@ let modules: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage", "Telemetry",
-            "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
+            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage",
+            "Telemetry", "NodeRuntime", "ControllerNode", "DequeModule", "HeapModule",
         ]),
     module(
         "KafkaFrontEnd", .unchecked,
