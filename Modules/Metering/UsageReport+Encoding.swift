@@ -3,11 +3,11 @@
 public import Primitives
 
 extension UsageReport {
-    private static let version: UInt8 = 1
-
+    /// Uses version 2 only for bytes in the object store, which a cluster has only once all its nodes know the tier.
     public func encoded() -> SharedBytes {
+        let hasTier = topics.contains { $0.writes.contains { $0.tieredByteCount > 0 } }
         var writer = ByteWriter()
-        writer.writeUInt8(Self.version)
+        writer.writeUInt8(hasTier ? 2 : 1)
         writer.writeCount(broker.rawValue)
         writer.writeInteger(run)
         writer.writeCount(sequence)
@@ -15,7 +15,7 @@ extension UsageReport {
         writer.writeList(topics) { writer, facts in
             writer.writeText(facts.topic.name)
             writer.writeInteger(facts.topic.generation)
-            writer.writeList(facts.writes) { $0.write($1) }
+            writer.writeList(facts.writes) { $0.write($1, hasTier: hasTier) }
             writer.writeList(facts.reads) { $0.write($1) }
             writer.writeList(facts.commits) { writer, commit in
                 writer.writeText(commit.group)
@@ -28,7 +28,8 @@ extension UsageReport {
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let version = try reader.readUInt8()
-        guard version == Self.version else { throw DecodeError(.invalidValue(Int64(version)), at: 0) }
+        guard version == 1 || version == 2 else { throw DecodeError(.invalidValue(Int64(version)), at: 0) }
+        let hasTier = version == 2
         broker = NodeID(try reader.readCount())
         run = try reader.readInteger()
         sequence = try reader.readCount()
@@ -36,7 +37,7 @@ extension UsageReport {
         topics = try reader.readList { reader throws(DecodeError) in
             TopicFacts(
                 MeteredTopic(name: try reader.readText(), generation: try reader.readInteger()),
-                writes: try reader.readList { reader throws(DecodeError) in try reader.readWriteFact() },
+                writes: try reader.readList { reader throws(DecodeError) in try reader.readWriteFact(hasTier: hasTier) },
                 reads: try reader.readList { reader throws(DecodeError) in try reader.readReadFact() },
                 commits: try reader.readList { reader throws(DecodeError) in
                     CommitFact(group: try reader.readText(), principal: try reader.readText())
@@ -47,7 +48,7 @@ extension UsageReport {
 }
 
 extension ByteWriter {
-    fileprivate mutating func write(_ fact: WriteFact) {
+    fileprivate mutating func write(_ fact: WriteFact, hasTier: Bool) {
         writeUInt8(fact.kind.rawValue)
         writeCount(fact.partition.rawValue)
         writeCount(fact.leaderEpoch.rawValue)
@@ -60,6 +61,7 @@ extension ByteWriter {
         writeCount(fact.followers.crossRackCount)
         writeCount(fact.storedByteHours)
         writeCount(fact.partitionSeconds)
+        if hasTier { writeCount(fact.tieredByteCount) }
     }
 
     fileprivate mutating func write(_ fact: ReadFact) {
@@ -72,7 +74,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    fileprivate mutating func readWriteFact() throws(DecodeError) -> WriteFact {
+    fileprivate mutating func readWriteFact(hasTier: Bool) throws(DecodeError) -> WriteFact {
         let code = try readUInt8()
         guard let kind = WriteFact.Kind(rawValue: code) else {
             throw DecodeError(.invalidValue(Int64(code)), at: position - 1)
@@ -86,6 +88,7 @@ extension ByteReader {
         fact.followers = Followers(count: try readCount(), crossRackCount: try readCount())
         fact.storedByteHours = try readCount()
         fact.partitionSeconds = try readCount()
+        if hasTier { fact.tieredByteCount = try readCount() }
         return fact
     }
 

@@ -76,6 +76,9 @@ public struct WriteFact: Hashable, Sendable {
         case recounted
         /// Deleted by retention before it could be counted again. It counts as one record per offset, and no bytes.
         case expired
+
+        /// Whether the fact fills a hole, and says nothing about the partition's present state.
+        public var isRecount: Bool { self == .recounted || self == .expired }
     }
 
     /// The part of one producer.
@@ -101,6 +104,9 @@ public struct WriteFact: Hashable, Sendable {
     public var storedByteHours: Int64 = 0
     /// For how long the partition was led.
     public var partitionSeconds: Int64 = 0
+    /// What the partition has in the object store now. The reader of the reports multiplies it by the time until the
+    /// next fact, so that each hour counts once, even if it had two leaders or none.
+    public var tieredByteCount: Int64 = 0
 
     public init(
         _ kind: Kind, partition: PartitionIndex, leaderEpoch: LeaderEpoch, offsets: Range<Offset>, shares: [Share]

@@ -13,12 +13,14 @@ public struct WriteMeter: Sendable {
         public var highWatermark: Offset
         /// The size of this replica. The others are taken to be as large.
         public var byteCount: Int64
+        public var tieredByteCount: Int64
         public var followers: Followers
         public var now: Instant
 
-        public init(highWatermark: Offset, byteCount: Int64, followers: Followers, now: Instant) {
+        public init(highWatermark: Offset, byteCount: Int64, tieredByteCount: Int64 = 0, followers: Followers, now: Instant) {
             self.highWatermark = highWatermark
             self.byteCount = byteCount
+            self.tieredByteCount = tieredByteCount
             self.followers = followers
             self.now = now
         }
@@ -50,6 +52,8 @@ public struct WriteMeter: Sendable {
     /// Storage that is not yet reported. Fractions carry over to the next fact.
     private var (byteHours, seconds) = (0.0, 0.0)
     private var skippedReportCount = skippedReportCountMax
+    /// As of the latest fact.
+    private var tieredByteCount: Int64 = 0
 
     /// - Parameters:
     ///   - start: The end of the log.
@@ -103,7 +107,8 @@ public struct WriteMeter: Sendable {
         sampledAt = sample.now
         seconds += elapsed
         byteHours += Double(sample.byteCount) * Double(sample.followers.count + 1) * elapsed / 3_600
-        guard sample.highWatermark > start || isLast || skippedReportCount >= Self.skippedReportCountMax else {
+        let hasChanged = sample.highWatermark > start || sample.tieredByteCount != tieredByteCount
+        guard hasChanged || isLast || skippedReportCount >= Self.skippedReportCountMax else {
             skippedReportCount += 1
             return nil
         }
@@ -111,6 +116,7 @@ public struct WriteMeter: Sendable {
             isLast && kind != .first ? .last : kind, partition: partition, leaderEpoch: leaderEpoch,
             offsets: start..<sample.highWatermark, shares: shares.filter { !$0.traffic.isEmpty })
         fact.followers = sample.followers
+        (fact.tieredByteCount, tieredByteCount) = (sample.tieredByteCount, sample.tieredByteCount)
         (fact.storedByteHours, fact.partitionSeconds) = (Int64(byteHours), Int64(seconds))
         byteHours -= Double(fact.storedByteHours)
         seconds -= Double(fact.partitionSeconds)

@@ -34,6 +34,8 @@ public struct Consumption: Hashable, Sendable {
     /// Summed over all replicas.
     public var storedByteHours: Int64 = 0
     public var partitionSeconds: Int64 = 0
+    /// In the object store, which has one copy however many replicas there are.
+    public var tieredByteHours: Int64 = 0
 
     public init() {}
 
@@ -44,17 +46,19 @@ public struct Consumption: Hashable, Sendable {
         total.crossRackByteCount += more.crossRackByteCount
         total.storedByteHours += more.storedByteHours
         total.partitionSeconds += more.partitionSeconds
+        total.tieredByteHours += more.tieredByteHours
     }
 }
 
 extension Consumption {
-    package static let valueCount = 10
+    package static let valueCount = 11
 
     /// The readings in the order in which they are stored.
     package var values: [Int64] {
         [
             written.byteCount, written.recordCount, written.requestCount, read.byteCount, read.recordCount,
             read.requestCount, replicatedByteCount, crossRackByteCount, storedByteHours, partitionSeconds,
+            tieredByteHours,
         ]
     }
 
@@ -64,7 +68,7 @@ extension Consumption {
         written = Traffic(byteCount: value(0), recordCount: value(1), requestCount: value(2))
         read = Traffic(byteCount: value(3), recordCount: value(4), requestCount: value(5))
         (replicatedByteCount, crossRackByteCount) = (value(6), value(7))
-        (storedByteHours, partitionSeconds) = (value(8), value(9))
+        (storedByteHours, partitionSeconds, tieredByteHours) = (value(8), value(9), value(10))
     }
 }
 

@@ -51,7 +51,7 @@ public struct PartitionCount: Hashable, Sendable {
     /// - Returns: Whether its traffic counts. It does not if any of its offsets has been counted before.
     mutating func maybeCount(_ fact: WriteFact, at time: Timestamp, isPastUnknown: Bool) -> Bool {
         let start = fact.offsets.lowerBound
-        if fact.kind != .recounted, fact.kind != .expired {
+        if !fact.kind.isRecount {
             if fact.kind == .first || isPastUnknown && leaderEpoch == .none {
                 counted.insert(Offset.zero..<start)
                 unverified.insert(Offset.zero..<start)

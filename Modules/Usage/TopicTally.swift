@@ -55,7 +55,9 @@ public struct TopicTally: Sendable {
                 addTraffic(of: fact, on: occasion)
                 addWindow(of: fact, at: time)
             }
+            let tieredByteHours = count.advanceTier(by: fact, to: time)
             change("", on: occasion) { use in
+                use.tieredByteHours += tieredByteHours
                 use.storedByteHours += fact.storedByteHours
                 use.partitionSeconds += fact.partitionSeconds
             }
@@ -72,7 +74,7 @@ public struct TopicTally: Sendable {
     }
 
     private mutating func addTraffic(of fact: WriteFact, on occasion: Occasion) {
-        let isRecounted = fact.kind == .recounted || fact.kind == .expired
+        let isRecounted = fact.kind.isRecount
         if isRecounted { estimatedDays.insert(Day(occasion.time)) }
         for share in fact.shares {
             var principal = share.principal

@@ -14,7 +14,7 @@ struct FlowTable: Sendable {
     /// In the order of `Consumption.values`.
     static let columns = [
         "bytesIn", "recordsIn", "requestsIn", "bytesOut", "recordsOut", "requestsOut", "replicatedBytes",
-        "crossRackBytes", "storedByteHours", "partitionSeconds",
+        "crossRackBytes", "storedByteHours", "partitionSeconds", "tieredByteHours",
     ]
 
     private let key: String

@@ -26,7 +26,7 @@ package final class UsageIndex: Sendable {
     }
 
     /// A file of an unknown layout is built again.
-    private static let layout = 2
+    private static let layout = 3
     /// For how long the counts of a deleted topic and the runs of brokers are kept.
     static let countMilliseconds = 7 * Day.milliseconds
 
@@ -38,6 +38,7 @@ package final class UsageIndex: Sendable {
             switch try Int.fetchOne(database, sql: "PRAGMA user_version") {
             case Self.layout: break
             case 1: try Self.addSince(to: database)
+            case 2: try Self.addTier(to: database)
             default: try Self.clear(database)
             }
         }
@@ -51,10 +52,16 @@ package final class UsageIndex: Sendable {
                 ALTER TABLE flows RENAME TO whole_days;
                 \(FlowTable.byDay.creation)
                 INSERT INTO flows
-                SELECT day, topic, principal, 0, \(FlowTable.columns.joined(separator: ", ")) FROM whole_days;
+                SELECT day, topic, principal, 0, \(FlowTable.columns.prefix(10).joined(separator: ", ")), 0 FROM whole_days;
                 DROP TABLE whole_days;
                 PRAGMA user_version = \(layout);
                 """)
+    }
+
+    /// Layout 2 has no byte-hours in the object store.
+    private static func addTier(to database: Database) throws {
+        try database.execute(
+            sql: "ALTER TABLE flows ADD COLUMN tieredByteHours DEFAULT 0; PRAGMA user_version = \(layout);")
     }
 
     private static func clear(_ database: Database) throws {

@@ -49,6 +49,17 @@ struct MeterTests {
         #expect(facts.map(\.storedByteHours) == [0, 18_000, 18_000])
     }
 
+    @Test("an idle partition is reported as soon as its size in the object store changes")
+    func tier() {
+        var meter = meter(from: 0)
+        let facts = ([0, 0, 700, 700, 0] as [Int64]).map { byteCount in
+            var sample = sample(0)
+            sample.tieredByteCount = byteCount
+            return meter.takeFact(sample)?.tieredByteCount
+        }
+        #expect(facts == [0, nil, 700, nil, 0])
+    }
+
     @Test("reads add up by partition and user, and a commit is named once")
     func reads() {
         var (meter, sheet) = (ReadMeter(), FactSheet())
@@ -97,10 +108,17 @@ struct MeterTests {
             1, 3, 1, 0x62, 100, 6, 1, 0, 1, 10, 6,
             1, 1, 0x67, 1, 0x62,
         ]
-        #expect(report.encoded().array == bytes)
-        #expect(try UsageReport(decoding: SharedBytes(bytes)) == report)
-        for count in bytes.indices {
-            #expect(throws: DecodeError.self) { try UsageReport(decoding: SharedBytes(Array(bytes.prefix(count)))) }
+        var tiered = report
+        tiered.topics[0].writes[0].tieredByteCount = 1_000
+        var second = bytes
+        second[0] = 2
+        second.insert(contentsOf: [0xe8, 7], at: 36)
+        for (report, bytes) in [(report, bytes), (tiered, second)] {
+            #expect(report.encoded().array == bytes)
+            #expect(try UsageReport(decoding: SharedBytes(bytes)) == report)
+            for count in bytes.indices {
+                #expect(throws: DecodeError.self) { try UsageReport(decoding: SharedBytes(Array(bytes.prefix(count)))) }
+            }
         }
     }
 }

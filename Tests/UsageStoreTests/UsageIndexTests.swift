@@ -117,13 +117,15 @@ struct UsageIndexTests {
         }
     }
 
-    @Test("a file of the first layout keeps its days")
-    func firstLayout() async throws {
+    @Test("a file of an earlier layout keeps its days", arguments: [1, 2])
+    func earlierLayout(layout: Int) async throws {
         try await withFile { path in
             let index = try UsageIndex(path: path)
             try await index.follow(0..<30)
             try index.close()
             try await DatabaseQueue(path: path).write { database in
+                try database.execute(sql: "ALTER TABLE flows DROP COLUMN tieredByteHours; PRAGMA user_version = 2")
+                guard layout == 1 else { return }
                 try database.execute(
                     sql: """
                         CREATE TABLE old AS SELECT * FROM flows;

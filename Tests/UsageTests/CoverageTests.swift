@@ -88,5 +88,11 @@ struct CoverageTests {
         for wrong in bytes.indices.map({ Array(bytes[..<$0]) }) + [[2] + bytes.dropFirst()] {
             #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(wrong)) }
         }
+        var (tiered, second) = (part, bytes + [9])
+        (tiered.flows[0].use.tieredByteHours, second[0]) = (9, 2)
+        #expect(tiered.encoded().array == second)
+        #expect(try StretchPart(decoding: SharedBytes(second)) == tiered)
+        second[0] = 3
+        #expect(throws: DecodeError.self) { try StretchPart(decoding: SharedBytes(second)) }
     }
 }

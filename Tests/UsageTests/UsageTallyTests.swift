@@ -73,6 +73,35 @@ struct UsageTallyTests {
         #expect(books.estimatedDays == (isCrash ? [Day(noon)] : []))
     }
 
+    @Test("each hour in the object store counts once, whichever leaders report it, and also without a leader")
+    func tier() throws {
+        var books = Books()
+        func report(minute: Int64, epoch: Int32, _ kind: WriteFact.Kind = .counted, byteCount: Int64) -> Int64 {
+            var write = fact(0..<0, epoch: epoch, kind)
+            (write.tieredByteCount, write.followers) = (byteCount, Followers(count: 2))
+            let (time, topics) = (noon.advanced(byMilliseconds: minute * 60_000), [TopicFacts(orders, writes: [write])])
+            let run = UInt64(books.flows.count)
+            books.add(UsageReport(broker: NodeID(1), run: run, sequence: 1, time: time, topics: topics), storedAt: time)
+            return books.flows.reduce(0) { $0 + $1.use.tieredByteHours }
+        }
+        #expect(report(minute: 0, epoch: 0, byteCount: 600) == 0)
+        // The leader hangs, and another one takes over an hour later. The first wakes up and reports a stale size.
+        #expect(report(minute: 60, epoch: 1, byteCount: 1_200) == 600)
+        #expect(report(minute: 90, epoch: 0, .last, byteCount: 600) == 600)
+        #expect(report(minute: 95, epoch: 1, .recounted, byteCount: 0) == 600)
+        #expect(report(minute: 120, epoch: 1, .last, byteCount: 1_200) == 1_800)
+        // The next leader's clock is behind, and the portal restarts.
+        #expect(report(minute: 110, epoch: 2, byteCount: 1_200) == 1_800)
+        books.tally = UsageTally(counts: [try TopicCount(decoding: try #require(books.count).encoded())])
+        #expect(report(minute: 180, epoch: 2, .last, byteCount: 0) == 3_000)
+        // The topic was deleted, and is restored ten hours later. Fractions of a byte-hour add up.
+        #expect((780...840).map { report(minute: $0, epoch: 3, byteCount: 7) }.last == 3_007)
+        let count = try #require(books.count)
+        _ = report(minute: 840, epoch: 3, byteCount: 0)
+        let earlierRelease = try #require(books.count).encoded().array.dropLast()
+        #expect(try TopicCount(decoding: SharedBytes(Array(earlierRelease))).partitions == count.partitions)
+    }
+
     @Test("a flow begins at the latest handover of its topic or its user")
     func handovers() {
         var books = Books()

@@ -7,10 +7,11 @@ public import Primitives
 ///
 /// - SeeAlso: docs/formats/usage-archive.md
 public struct StretchPart: Hashable, Sendable {
-    private static let version = 1
+    /// How many of `Consumption.values` each version has. Version 2 adds the byte-hours in the object store.
+    private static let valueCounts: [Int64: Int] = [1: 10, 2: 11]
     /// A part ends after about this many bytes, which is well below the size that a topic accepts by default.
     private static let byteCountMax = 256 << 10
-    /// The most bytes that the numbers of a flow take.
+    /// The most bytes that the numbers of a flow take, as version 1 has them.
     private static let numberByteCountMax = 110
 
     /// Its `digest` is not part of the encoding.
@@ -37,8 +38,10 @@ public struct StretchPart: Hashable, Sendable {
 
     public func encoded() -> SharedBytes {
         let start = stretch.day.start.rawValue
+        // The lowest version that has the flows, which portals of earlier releases can read too.
+        let version: Int64 = flows.contains { $0.use.tieredByteHours > 0 } ? 2 : 1
         var writer = ByteWriter()
-        writer.writeCount(Self.version)
+        writer.writeCount(version)
         writer.writeText(stretch.environment)
         writer.writeText(stretch.source)
         writer.writeCount(stretch.day.number)
@@ -52,7 +55,7 @@ public struct StretchPart: Hashable, Sendable {
             writer.writeText(flow.topic)
             writer.writeText(flow.principal)
             writer.writeCount(flow.since.rawValue - start)
-            for value in flow.use.values { writer.writeCount(value) }
+            for value in flow.use.values.prefix(Self.valueCounts[version] ?? 0) { writer.writeCount(value) }
         }
         return writer.shared
     }
@@ -62,7 +65,7 @@ extension StretchPart {
     public init(decoding bytes: SharedBytes) throws(DecodeError) {
         var reader = ByteReader(bytes)
         let version: Int64 = try reader.readCount()
-        guard version == Self.version else { throw DecodeError(.invalidValue(version), at: 0) }
+        guard let valueCount = Self.valueCounts[version] else { throw DecodeError(.invalidValue(version), at: 0) }
         let (environment, source) = (try reader.readText(), try reader.readText())
         let day = Day(number: Int(try reader.readCount() as Int32))
         let (first, last) = (try reader.readTime(of: day), try reader.readTime(of: day))
@@ -75,8 +78,8 @@ extension StretchPart {
         guard number < count else { throw DecodeError(.invalidValue(Int64(number)), at: reader.position) }
         flows = try reader.readList { reader throws(DecodeError) in
             let (topic, principal, since) = (try reader.readText(), try reader.readText(), try reader.readTime(of: day))
-            var values: [Int64] = []
-            for _ in 0..<Consumption.valueCount { values.append(try reader.readCount()) }
+            var values = [Int64](repeating: 0, count: Consumption.valueCount)
+            for index in 0..<valueCount { values[index] = try reader.readCount() }
             return Flow(day: day, topic: topic, principal: principal, since: since, use: Consumption { values[$0] })
         }
     }
