@@ -106,6 +106,25 @@ struct TopicPolicyTests {
         #expect(try broken("retention.ms", "..7d") == nil)
     }
 
+    @Test("a limit on local retention holds for what stays on disks, and one on retention for everything")
+    func tier() throws {
+        func problem(_ subject: String, _ settings: [String: String]) throws -> String? {
+            try broken(subject, "..7d") { $0.settings = settings.merging(["retention.ms": "-1"]) { own, _ in own } }
+        }
+        let local = "local.retention.ms"
+        let tiered = ["remote.storage.enable": "true", local: "86400000"]
+        #expect(try problem(local, tiered) == nil)
+        #expect(try problem("retention.ms", tiered) == "retention.ms is -1; use 7d or less")
+        #expect(try problem(local, [local: "86400000"]) == "retention.ms is -1; use 7d or less")
+        #expect(try problem(local, tiered.merging(["remote.log.copy.disable": "true"]) { $1 }) != nil)
+        #expect(try problem(local, tiered.merging([local: "-2"]) { $1 }) == "local.retention.ms is -2; use 7d or less")
+        #expect(try problem(local, tiered.merging([local: "-2", "retention.ms": "5"]) { $1 }) == nil)
+        #expect(try problem(local, ["retention.ms": "5"]) == nil)
+        let untiered = PlannedTopic(name: "t", partitionCount: 1, replicationFactor: 1, settings: ["retention.ms": "-1"])
+        let policy = TopicPolicy(name: "p", rules: [try PolicyRule(.setting(local), "..7d")])
+        #expect(policy.violations(of: untiered, changing: [.setting("remote.storage.enable")]).count == 1)
+    }
+
     @Test("a list keeps a rule when each of its elements does, and an empty value never")
     func lists() throws {
         func policy(_ value: String) throws -> String? {

@@ -10,6 +10,8 @@ public enum PolicySubject: Hashable, Sendable {
     /// The tenant that owns a topic. In a name pattern, `{tenant}` stands for it.
     public static let owner = PolicySubject.setting("myelin.owner")
     static let cleanupPolicy = PolicySubject.setting("cleanup.policy")
+    static let isTiered = PolicySubject.setting("remote.storage.enable")
+    static let isCopyDisabled = PolicySubject.setting("remote.log.copy.disable")
 
     public init(_ text: String) {
         self = [.name, .partitions, .replicationFactor].first { $0.text == text } ?? .setting(text)
@@ -25,6 +27,18 @@ public enum PolicySubject: Hashable, Sendable {
     }
 
     var isSetting: Bool { if case .setting = self { true } else { false } }
+
+    /// Whether the subject says how much a topic keeps, on disks and in the object store together.
+    var isRetention: Bool { self == .setting("retention.ms") || self == .setting("retention.bytes") }
+
+    /// For a subject that says how much a topic keeps on disks, the one that says how much it keeps in all.
+    var totalRetention: PolicySubject? {
+        let total = PolicySubject.setting(String(text.trimmingPrefix("local.")))
+        return total != self && total.isRetention ? total : nil
+    }
+
+    /// The settings that decide whether the rule for a subject holds.
+    var inputs: [PolicySubject] { totalRetention.map { [self, $0, .isTiered, .isCopyDisabled] } ?? [self] }
 }
 
 /// One requirement for topics, such as `partitions=1..12`, `retention.ms=..7d`, `compression.type=zstd|lz4`,
@@ -46,7 +60,7 @@ public struct PolicyRule: Hashable, Sendable {
     /// What a limit on retention implies, since the brokers apply no retention without a cleanup policy.
     static let someCleanup = PolicyRule(subject: .cleanupPolicy, constraint: .oneOf(["delete", "compact"]))
 
-    private init(subject: PolicySubject, constraint: Constraint) {
+    init(subject: PolicySubject, constraint: Constraint) {
         self.subject = subject
         self.constraint = constraint
     }
@@ -91,7 +105,7 @@ public struct PolicyRule: Hashable, Sendable {
 
     /// Whether the rule forbids keeping records without a limit.
     var limitsRetention: Bool {
-        guard subject == .setting("retention.ms") || subject == .setting("retention.bytes") else { return false }
+        guard subject.isRetention || subject.totalRetention != nil else { return false }
         switch constraint {
         case .required, .pattern: return false
         case .range(_, let max): return max != nil

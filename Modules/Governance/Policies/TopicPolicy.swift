@@ -28,7 +28,8 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
     public func violations(of topic: PlannedTopic, changing changed: Set<PolicySubject>? = nil) -> [PolicyViolation] {
         guard covers(topic.name) else { return [] }
         func isChecked(_ subject: PolicySubject) -> Bool { changed?.contains(subject) ?? true }
-        var found = rules.filter { isChecked($0.subject) }.compactMap { violation(of: $0, by: topic) }
+        var found = rules.filter { $0.subject.inputs.contains(where: isChecked) }
+            .compactMap { violation(of: $0.applied(to: topic), by: topic) }
         if isChecked(.cleanupPolicy), topic.isNeverCleaned, rules.contains(where: \.limitsRetention),
             !found.contains(where: { $0.rule.subject == .cleanupPolicy })
         {
@@ -38,7 +39,7 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
     }
 
     /// The settings whose defaults `PlannedTopic.inherited` must have for this policy.
-    public var settingNames: [String] { (rules.map(\.subject) + [.cleanupPolicy]).filter(\.isSetting).map(\.text) }
+    public var settingNames: [String] { (rules.flatMap(\.subject.inputs) + [.cleanupPolicy]).filter(\.isSetting).map(\.text) }
 
     private func violation(of rule: PolicyRule, by topic: PlannedTopic) -> PolicyViolation? {
         rule.validValue(for: topic).map {
@@ -79,6 +80,11 @@ public struct PlannedTopic: Hashable, Sendable {
     /// Whether the cleanup policy is the empty list, under which no record is ever removed.
     var isNeverCleaned: Bool { value(of: .cleanupPolicy)?.contains(where: \.isLetter) == false }
 
+    /// Whether the topic's records go to the object store, so that its local retention applies.
+    fileprivate var isTiered: Bool {
+        value(of: .isTiered)?.lowercased() == "true" && value(of: .isCopyDisabled)?.lowercased() != "true"
+    }
+
     /// Of a name that a program has generated, only the part that its user chose has to match.
     fileprivate func hasName(like pattern: NamePattern) -> Bool {
         pattern.matches(name, tenant: owner)
@@ -97,6 +103,17 @@ public struct PlannedTopic: Hashable, Sendable {
 }
 
 extension PolicyRule {
+    /// A rule on local retention limits what stays on disks. Where the topic's whole retention decides that, because
+    /// it has no tier or its local retention is -2, the rule applies to that setting instead.
+    fileprivate func applied(to topic: PlannedTopic) -> PolicyRule {
+        guard let total = subject.totalRetention, constraint != .required else { return self }
+        let rule = PolicyRule(subject: total, constraint: constraint)
+        guard topic.isTiered else { return rule }
+        guard topic.value(of: subject) ?? "-2" == "-2" else { return self }
+        // A tiered topic that keeps too much has the better remedy in its local retention.
+        return rule.validValue(for: topic) != nil && validValue(for: topic) != nil ? self : rule
+    }
+
     /// A value that would satisfy the rule, or nil if the topic already does. Empty if none can be suggested.
     fileprivate func validValue(for topic: PlannedTopic) -> String? {
         let value = topic.value(of: subject)
