@@ -72,7 +72,7 @@ extension Rows {
         let (month, payer, plans) = (tariff.month, try payer(name), tariff.prices.plans)
         let plan = plans.first { $0.name == payer?.plan(in: month) } ?? plans[0]
         let charges = Meter.allCases.filter { readings[$0] > 0 }.map { meter in
-            let rate = plan.rates.first { $0.meter == meter } ?? Rate(meter, billionths: 0)
+            let rate = plan.rate(of: meter) ?? Rate(meter, billionths: 0)
             return Bill.Charge(
                 meter: meter, quantity: readings[meter], pricingUnit: rate.unit,
                 amount: rate.amount(of: readings[meter], in: month, tariff.currency))

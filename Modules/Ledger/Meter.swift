@@ -5,7 +5,10 @@ internal import Usage
 
 /// Something that is measured and can have a price.
 public enum Meter: String, Codable, CaseIterable, Sendable {
-    case bytesIn, bytesOut, requests, replicatedBytes, crossRackBytes, storage, partitions
+    case bytesIn, bytesOut, requests, replicatedBytes, crossRackBytes, storage
+    /// What topics hold in the object store, counted once.
+    case tieredStorage
+    case partitions
     /// The bytes that other tenants read from a tenant's topics. Their price is credited to the owner.
     case reuse
 
@@ -14,7 +17,7 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
         switch self {
         case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: "bytes"
         case .requests: "requests"
-        case .storage: "byte-hours"
+        case .storage, .tieredStorage: "byte-hours"
         case .partitions: "partition-seconds"
         }
     }
@@ -24,7 +27,7 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
         switch self {
         case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: [.gibibyte]
         case .requests: [.millionRequests]
-        case .storage: [.gibibyteMonth, .gibibyteHour]
+        case .storage, .tieredStorage: [.gibibyteMonth, .gibibyteHour]
         case .partitions: [.partitionHour]
         }
     }
@@ -38,6 +41,7 @@ public enum Meter: String, Codable, CaseIterable, Sendable {
         case .replicatedBytes: "Data replicated"
         case .crossRackBytes: "Data sent between racks"
         case .storage: "Storage"
+        case .tieredStorage: "Storage in the object store"
         case .partitions: "Partitions"
         case .reuse: "Credit for data that other tenants read"
         }
@@ -97,6 +101,7 @@ extension TenantFlow {
         book(.replicatedBytes, use.replicatedByteCount, to: payer)
         book(.crossRackBytes, use.crossRackByteCount, to: payer)
         book(.storage, use.storedByteHours, to: payer)
+        book(.tieredStorage, use.tieredByteHours, to: payer)
         book(.partitions, use.partitionSeconds, to: payer)
         if !owner.isEmpty, owner != payer { book(.reuse, use.read.byteCount, to: owner) }
     }

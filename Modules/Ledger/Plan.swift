@@ -8,7 +8,7 @@ public struct Plan: Codable, Hashable, Sendable {
     public var name: String
     /// The least that a month's usage costs, in minor units and before credits and corrections.
     public var minimum: Int64
-    /// A meter without a rate is free.
+    /// As the administrator gave them. `effectiveRates` says what is charged.
     public var rates: [Rate]
 
     public init(name: String, minimum: Int64 = 0, rates: [Rate]) {
@@ -16,6 +16,23 @@ public struct Plan: Codable, Hashable, Sendable {
         self.minimum = minimum
         self.rates = rates
     }
+
+    /// A meter without a rate is free, except that the object store then costs a quarter of the disks' price. A plan
+    /// from before there was a tier would otherwise let tenants store without limit for nothing.
+    public var effectiveRates: [Rate] {
+        guard !rates.contains(where: { $0.meter == .tieredStorage }),
+            let index = rates.firstIndex(where: { $0.meter == .storage })
+        else { return rates }
+        let tiers = rates[index].tiers.map {
+            Rate.Tier(from: $0.from, price: UnitPrice(billionths: $0.price.billionths / 4))
+        }
+        var all = rates
+        all.insert(Rate(.tieredStorage, per: rates[index].unit, tiers: tiers), at: index + 1)
+        return all
+    }
+
+    /// Nil if the meter is free.
+    public func rate(of meter: Meter) -> Rate? { effectiveRates.first { $0.meter == meter } }
 
     /// The prices that apply until an administrator sets others. They are of the order that hosted services charge.
     public static let standard = Plan(
@@ -71,7 +88,8 @@ public struct Rate: Codable, Hashable, Sendable {
             cost += inside * Int128(tier.price.billionths)
             rest -= inside
         }
-        let amount = Int64(cost.divided(roundingBy: size * powerOfTen(UnitPrice.digitCount - currency.digitCount)))
+        let amount = Int64(
+            clamping: cost.divided(roundingBy: size * powerOfTen(UnitPrice.digitCount - currency.digitCount)))
         return meter == .reuse ? -amount : amount
     }
 }

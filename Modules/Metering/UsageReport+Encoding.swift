@@ -37,7 +37,8 @@ extension UsageReport {
         topics = try reader.readList { reader throws(DecodeError) in
             TopicFacts(
                 MeteredTopic(name: try reader.readText(), generation: try reader.readInteger()),
-                writes: try reader.readList { reader throws(DecodeError) in try reader.readWriteFact(hasTier: hasTier) },
+                writes: try reader.readList { reader throws(DecodeError) in try reader.readWriteFact(hasTier: hasTier)
+                },
                 reads: try reader.readList { reader throws(DecodeError) in try reader.readReadFact() },
                 commits: try reader.readList { reader throws(DecodeError) in
                     CommitFact(group: try reader.readText(), principal: try reader.readText())

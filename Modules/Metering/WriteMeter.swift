@@ -17,7 +17,9 @@ public struct WriteMeter: Sendable {
         public var followers: Followers
         public var now: Instant
 
-        public init(highWatermark: Offset, byteCount: Int64, tieredByteCount: Int64 = 0, followers: Followers, now: Instant) {
+        public init(
+            highWatermark: Offset, byteCount: Int64, tieredByteCount: Int64 = 0, followers: Followers, now: Instant
+        ) {
             self.highWatermark = highWatermark
             self.byteCount = byteCount
             self.tieredByteCount = tieredByteCount

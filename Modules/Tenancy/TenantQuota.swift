@@ -6,14 +6,20 @@ public struct TenantQuota: Codable, Hashable, Sendable {
     public var produced: Int64?
     /// Bytes per second that the tenant's users may read.
     public var consumed: Int64?
-    /// Bytes that the tenant's topics may hold, counting one replica of each partition.
+    /// Bytes that the tenant's topics may hold on disks, counting one replica of each partition.
     public var stored: Int64?
+    /// Bytes that the tenant's topics may hold in the object store.
+    public var tiered: Int64?
     public var partitions: Int64?
 
-    public init(produced: Int64? = nil, consumed: Int64? = nil, stored: Int64? = nil, partitions: Int64? = nil) {
+    public init(
+        produced: Int64? = nil, consumed: Int64? = nil, stored: Int64? = nil, tiered: Int64? = nil,
+        partitions: Int64? = nil
+    ) {
         self.produced = produced
         self.consumed = consumed
         self.stored = stored
+        self.tiered = tiered
         self.partitions = partitions
     }
 
@@ -63,7 +69,7 @@ extension Draft {
     /// Sets the quota of the tenants that are created from now on. Only platform administrators may do this.
     public mutating func setDefaultQuota(_ quota: TenantQuota, by account: Account) throws {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
-        try Self.check(limits: quota.produced, quota.consumed, quota.stored, quota.partitions)
+        try Self.check(limits: quota.produced, quota.consumed, quota.stored, quota.tiered, quota.partitions)
         if quota.isUnlimited { delete(DefaultQuota(limits: quota)) } else { put(DefaultQuota(limits: quota)) }
     }
 
@@ -71,7 +77,7 @@ extension Draft {
     public mutating func setQuota(_ quota: TenantQuota, of tenant: String, by account: Account) throws {
         guard account.isPlatformAdmin else { throw TenancyRefusal.forbidden(needs: "a platform administrator") }
         var owner = try self.tenant(tenant, for: account, as: .admin)
-        try Self.check(limits: quota.produced, quota.consumed, quota.stored, quota.partitions)
+        try Self.check(limits: quota.produced, quota.consumed, quota.stored, quota.tiered, quota.partitions)
         owner.quota = quota.isUnlimited ? nil : quota
         put(owner)
     }

@@ -120,7 +120,8 @@ struct TopicPolicyTests {
         #expect(try problem(local, tiered.merging([local: "-2"]) { $1 }) == "local.retention.ms is -2; use 7d or less")
         #expect(try problem(local, tiered.merging([local: "-2", "retention.ms": "5"]) { $1 }) == nil)
         #expect(try problem(local, ["retention.ms": "5"]) == nil)
-        let untiered = PlannedTopic(name: "t", partitionCount: 1, replicationFactor: 1, settings: ["retention.ms": "-1"])
+        let untiered = PlannedTopic(
+            name: "t", partitionCount: 1, replicationFactor: 1, settings: ["retention.ms": "-1"])
         let policy = TopicPolicy(name: "p", rules: [try PolicyRule(.setting(local), "..7d")])
         #expect(policy.violations(of: untiered, changing: [.setting("remote.storage.enable")]).count == 1)
     }

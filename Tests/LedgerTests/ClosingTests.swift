@@ -128,6 +128,7 @@ extension LedgerWorld {
             $0.read = Traffic(byteCount: entropy.size(), recordCount: 1, requestCount: entropy.size() >> 10)
             ($0.replicatedByteCount, $0.crossRackByteCount) = (entropy.size(), entropy.size())
             ($0.storedByteHours, $0.partitionSeconds) = (entropy.size(), entropy.size() >> 20)
+            $0.tieredByteHours = entropy.size()
         }
         let (tenant, month) = (entropy.pick(Self.tenants), Day(now).month.advanced(by: entropy.index(below: 4) - 2))
         do {
@@ -163,6 +164,7 @@ extension LedgerWorld {
             .bytesIn: use.written.byteCount, .bytesOut: use.read.byteCount,
             .requests: use.written.requestCount + use.read.requestCount, .replicatedBytes: use.replicatedByteCount,
             .crossRackBytes: use.crossRackByteCount, .storage: use.storedByteHours, .partitions: use.partitionSeconds,
+            .tieredStorage: use.tieredByteHours,
         ]
         let items = statements.flatMap(\.statement.items)
         for (meter, quantity) in metered {

@@ -44,6 +44,30 @@ struct PricingTests {
         #expect(try Rate(.storage, per: .gibibyteHour, [0: "0.01"]).amount(of: byteHours, in: month, .dollar) == 696)
     }
 
+    @Test("the object store costs a quarter of the disks unless the plan has a price for it")
+    func tieredStorage() throws {
+        let (disks, own) = (
+            try Rate(.storage, per: .gibibyteHour, [0: "1", 5: "0.4"]), try Rate(.tieredStorage, [0: "0"])
+        )
+        let found = [[], [disks], [disks, own]].map { Plan(name: "p", rates: $0).rate(of: .tieredStorage) }
+        #expect(try found == [nil, Rate(.tieredStorage, per: .gibibyteHour, [0: "0.25", 5: "0.1"]), own])
+    }
+
+    @Test("keeping for ever costs every replica's disk, or the object store once and the newest records on disks")
+    func storageOutlook() {
+        var topic = TopicGrowth(
+            byteCount: 35 << 30, bytesPerDay: 1 << 30, replicaCount: 3, localMilliseconds: 864_000_000)
+        func amounts() -> [Int64] {
+            let outlook = StorageOutlook(topic, after: 12, on: .standard, in: month, .dollar)
+            return [outlook.byteCount >> 30, outlook.onDisks, outlook.withStore]
+        }
+        #expect(amounts() == [400, 9_600, 1_040])
+        topic.localMilliseconds = -1
+        #expect(amounts() == [400, 9_600, 10_400])
+        topic.localByteCountMax = 5 << 30
+        #expect(amounts() == [400, 9_600, 920])
+    }
+
     @Test("the largest remainders get the units that are left")
     func spreading() {
         #expect(Int64(100).spread(over: [1, 1, 1]) == [34, 33, 33])

@@ -39,7 +39,9 @@ public struct TopicPolicy: Hashable, Sendable, Codable {
     }
 
     /// The settings whose defaults `PlannedTopic.inherited` must have for this policy.
-    public var settingNames: [String] { (rules.flatMap(\.subject.inputs) + [.cleanupPolicy]).filter(\.isSetting).map(\.text) }
+    public var settingNames: [String] {
+        (rules.flatMap(\.subject.inputs) + [.cleanupPolicy]).filter(\.isSetting).map(\.text)
+    }
 
     private func violation(of rule: PolicyRule, by topic: PlannedTopic) -> PolicyViolation? {
         rule.validValue(for: topic).map {

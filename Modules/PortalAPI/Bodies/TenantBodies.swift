@@ -60,24 +60,25 @@ package struct TenantView: APIBody {
 
 /// What a tenant may use in each cluster, on all brokers together. An absent member is unlimited.
 package struct Quota: APIBody {
-    package var producedBytesPerSecond, consumedBytesPerSecond, storedBytes, partitions: Int64?
+    package var producedBytesPerSecond, consumedBytesPerSecond, storedBytes, tieredBytes, partitions: Int64?
 
     package init(
         producedBytesPerSecond: Int64? = nil, consumedBytesPerSecond: Int64? = nil, storedBytes: Int64? = nil,
-        partitions: Int64? = nil
+        tieredBytes: Int64? = nil, partitions: Int64? = nil
     ) {
         self.producedBytesPerSecond = producedBytesPerSecond
         self.consumedBytesPerSecond = consumedBytesPerSecond
         self.storedBytes = storedBytes
+        self.tieredBytes = tieredBytes
         self.partitions = partitions
     }
 
     package static let example = Quota(
         producedBytesPerSecond: 10_485_760, consumedBytesPerSecond: 20_971_520, storedBytes: 107_374_182_400,
-        partitions: 100)
+        tieredBytes: 10_995_116_277_760, partitions: 100)
     package static let rules: [String: JSONValue] = [
         "producedBytesPerSecond": .positive, "consumedBytesPerSecond": .positive, "storedBytes": .positive,
-        "partitions": .positive,
+        "tieredBytes": .positive, "partitions": .positive,
     ]
 }
 

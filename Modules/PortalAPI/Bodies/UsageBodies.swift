@@ -36,6 +36,8 @@ package struct UsageTotal: Codable, Sendable {
     package var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
     package var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
     package var partitionHours: Double
+    /// In the object store. Portals of earlier releases leave it out.
+    package var tieredByteHours: Int64? = 0
 
     package init(
         bytesIn: Int64, bytesOut: Int64, recordsIn: Int64, recordsOut: Int64, requestsIn: Int64, requestsOut: Int64,
@@ -61,6 +63,7 @@ package struct UsageTotal: Codable, Sendable {
         (replicatedBytes, crossRackBytes) = (use.replicatedByteCount, use.crossRackByteCount)
         (storedByteHours, partitionSeconds) = (use.storedByteHours, use.partitionSeconds)
         partitionHours = Double(use.partitionSeconds) / 3_600
+        tieredByteHours = use.tieredByteHours
     }
 }
 
@@ -71,6 +74,8 @@ package struct UsageItem: Codable, Sendable {
     package var bytesIn, bytesOut, recordsIn, recordsOut, requestsIn, requestsOut: Int64
     package var replicatedBytes, crossRackBytes, storedByteHours, partitionSeconds: Int64
     package var partitionHours: Double
+    /// In the object store. Portals of earlier releases leave it out.
+    package var tieredByteHours: Int64? = 0
 
     package init(
         day: Day? = nil, environment: String, topic: String, application: String, owner: String, payer: String,

@@ -16,7 +16,7 @@ extension PriceBookView.Version: TableRow {
 
 extension PriceBookView: Tabular, Priced {
     /// The built-in plan has a rate for every meter, in that meter's usual unit.
-    var builtInRates: [Rate] { versions.first?.plans.first?.plan.rates ?? [] }
+    var builtInRates: [Rate] { versions.first?.plans.first?.plan.effectiveRates ?? [] }
 
     func plans(in month: Month) -> [Plan] {
         versions.last { $0.isDefault || $0.from <= month }?.plans.map(\.plan) ?? []

@@ -35,7 +35,12 @@ struct PriceFile: Report {
                 }
             }
         }
-        return table.lines(on: terminal)
+        let implied = plans.filter { plan in
+            plan.rates.contains { $0.meter == Meter.storage.rawValue }
+                && !plan.rates.contains { $0.meter == Meter.tieredStorage.rawValue }
+        }
+        let note = "tieredStorage costs a quarter of storage in: \(implied.map(\.name).joined(separator: ", "))"
+        return table.lines(on: terminal) + (implied.isEmpty ? [] : ["", note.printable])
     }
 }
 

@@ -67,15 +67,17 @@ struct QuotaLimitOptions: ParsableArguments {
     var produce: LimitArgument?
     @Option(help: ArgumentHelp("Bytes a second that its users read, or 'unlimited'.", valueName: "size"))
     var fetch: LimitArgument?
-    @Option(help: ArgumentHelp("Bytes in its topics, without replicas, or 'unlimited'.", valueName: "size"))
+    @Option(help: ArgumentHelp("Bytes of its topics on disks, without replicas, or 'unlimited'.", valueName: "size"))
     var storage: LimitArgument?
+    @Option(help: ArgumentHelp("Bytes of its topics in the object store, or 'unlimited'.", valueName: "size"))
+    var tiered: LimitArgument?
     @Option(help: ArgumentHelp("Partitions of its topics, or 'unlimited'.", valueName: "count"))
     var partitions: LimitArgument?
 
     /// Nil if no option was given.
     func applied(to quota: Quota) -> Quota? {
         var quota = quota
-        let changes = zip(TenantQuotaReport.limits, [produce, fetch, storage, partitions]).filter { $1 != nil }
+        let changes = zip(TenantQuotaReport.limits, [produce, fetch, storage, tiered, partitions]).filter { $1 != nil }
         for (limit, change) in changes { quota[keyPath: limit.path] = change?.limit }
         return changes.isEmpty ? nil : quota
     }
@@ -100,6 +102,7 @@ private struct TenantQuotaReport: Report {
             (\.producedBytesPerSecond, "producedBytesPerSecond", "produce", { "\(Units.bytes($0))/s" }),
             (\.consumedBytesPerSecond, "consumedBytesPerSecond", "fetch", { "\(Units.bytes($0))/s" }),
             (\.storedBytes, "storedBytes", "storage", { Units.bytes($0) }),
+            (\.tieredBytes, "tieredBytes", "tiered", { Units.bytes($0) }),
             (\.partitions, "partitions", "partitions", { Units.count($0) }),
         ]
     }

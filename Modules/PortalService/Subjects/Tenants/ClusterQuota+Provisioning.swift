@@ -9,10 +9,15 @@ internal import WireProtocol
 extension ClusterQuota: Provisionable {
     package func apply(to environment: ClusterEnvironment) async throws {
         let limits = state == .removing ? TenantQuota() : limits
-        let changes: [(QuotaKey, Int64?)] = [
+        var changes: [(QuotaKey, Int64?)] = [
             (.producerByteRate, limits.produced), (.consumerByteRate, limits.consumed),
             (.storageBytes, limits.stored), (.partitionCount, limits.partitions),
         ]
+        // A cluster of an earlier release refuses even the removal of this key.
+        let present = try await environment.limits(of: tenant).map(\.key)
+        if limits.tiered != nil || present.contains(QuotaKey.tieredBytes.rawValue) {
+            changes.append((.tieredBytes, limits.tiered))
+        }
         try await environment.admin.alterQuotas(
             of: [.with { ($0.type, $0.name) = ("tenant", tenant) }],
             changes.map { key, limit in .with { ($0.key, $0.limit) = (key.rawValue, limit.map(Double.init)) } })
@@ -22,12 +27,15 @@ extension ClusterQuota: Provisionable {
 extension ClusterEnvironment {
     /// How much of each of its limits a tenant uses now, where the brokers know it.
     package func quotaUse(of tenant: String) async throws -> [QuotaKey: Int64] {
-        let quota = try await admin.quotas().first { $0.entity.map { [$0.type, $0.name] } == [["tenant", tenant]] }
         var use: [QuotaKey: Int64] = [:]
-        for limit in quota?.limits ?? [] {
+        for limit in try await limits(of: tenant) {
             guard let key = QuotaKey(rawValue: limit.key) else { continue }
             use[key] = limit.used.flatMap { Int64(exactly: $0.rounded()) }
         }
         return use
+    }
+
+    fileprivate func limits(of tenant: String) async throws -> [Admin.QuotaLimit] {
+        try await admin.quotas().first { $0.entity.map { [$0.type, $0.name] } == [["tenant", tenant]] }?.limits ?? []
     }
 }

@@ -109,7 +109,9 @@ extension PortalPages {
         let naming = FormField.name("name", "Name", values, help: "For example premium.")
         let prices = FormView.Group(
             title: "Prices",
-            explanation: "What is left empty is free. For a discount on volume, write tiers: 0.04; from 1000: 0.03",
+            explanation:
+                "What is left empty is free, but the object store then costs a quarter of the price of storage. "
+                + "For a discount on volume, write tiers: 0.04; from 1000: 0.03",
             fields: Plan.fields(values, in: currency))
         return FormView(
             heading: name.map { "Plan \($0)" } ?? "New plan", action: .plan.with("plan", name),
@@ -194,7 +196,7 @@ extension PriceBook {
 
 extension Plan {
     fileprivate func panel(in currency: Currency) -> Panel {
-        let rows = rates.flatMap { rate in
+        let rows = effectiveRates.flatMap { rate in
             rate.tiers.map { tier in
                 [
                     TableView.Cell(

@@ -68,7 +68,7 @@ extension PortalPages {
 extension Statement {
     fileprivate func meterTable(under tariff: Tariff) -> TableView? {
         let money = bill.currency.words
-        let rates = tariff.prices.plans.first { $0.name == bill.plan }?.rates ?? []
+        let rates = tariff.prices.plans.first { $0.name == bill.plan }?.effectiveRates ?? []
         let charges = bill.charges.map { charge -> [TableView.Cell] in
             let rate = rates.first { $0.meter == charge.meter }
             return [.init(charge.meter.words, note: calculation(of: charge, at: rate)), .init(money(charge.amount))]

@@ -20,7 +20,8 @@ extension Meter {
         switch self {
         case .bytesIn, .bytesOut, .replicatedBytes, .crossRackBytes, .reuse: Words.size(quantity)
         case .requests: Words.grouped(quantity)
-        case .storage: quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
+        case .storage, .tieredStorage:
+            quantity < 1_000 ? Words.count(quantity, "byte-hour") : "\(Words.size(quantity))-hours"
         case .partitions: Words.count(quantity, "partition-second")
         }
     }

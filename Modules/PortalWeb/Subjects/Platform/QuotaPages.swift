@@ -87,9 +87,14 @@ private struct QuotaLimit: Sendable {
             digitCount: 6, member: \.consumed
         ) { "reads \(Words.size($0))/s" },
         QuotaLimit(
-            name: "stored", label: "Storage, in GB", help: "One replica of each partition counts.", unit: "GB",
+            name: "stored", label: "Storage, in GB", help: "On disks. One replica of each partition counts.",
+            unit: "GB",
             digitCount: 9, member: \.stored
         ) { "stores \(Words.size($0))" },
+        QuotaLimit(
+            name: "tiered", label: "Object store, in GB", help: "Above it, topics that use the store take no records.",
+            unit: "GB", digitCount: 9, member: \.tiered
+        ) { "keeps \(Words.size($0)) in the object store" },
         QuotaLimit(
             name: "partitions", label: "Partitions", help: "Of all its topics.", unit: "partitions", digitCount: 0,
             member: \.partitions

@@ -124,7 +124,7 @@ extension Quota {
     init(_ quota: TenantQuota) {
         self.init(
             producedBytesPerSecond: quota.produced, consumedBytesPerSecond: quota.consumed, storedBytes: quota.stored,
-            partitions: quota.partitions)
+            tieredBytes: quota.tiered, partitions: quota.partitions)
     }
 }
 
@@ -132,6 +132,6 @@ extension TenantQuota {
     fileprivate init(_ quota: Quota) {
         self.init(
             produced: quota.producedBytesPerSecond, consumed: quota.consumedBytesPerSecond, stored: quota.storedBytes,
-            partitions: quota.partitions)
+            tiered: quota.tieredBytes, partitions: quota.partitions)
     }
 }

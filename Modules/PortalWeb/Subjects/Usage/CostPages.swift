@@ -123,6 +123,7 @@ extension PortalPages {
         let limits: [(name: String, key: QuotaKey, limit: Int64?, words: (Int64) -> String)] = [
             ("Writing", .producerByteRate, quota.produced, rate), ("Reading", .consumerByteRate, quota.consumed, rate),
             ("Storage", .storageBytes, quota.stored, Words.size),
+            ("Object store", .tieredBytes, quota.tiered, Words.size),
             ("Partitions", .partitionCount, quota.partitions, Words.grouped),
         ]
         var rows: [[TableView.Cell]] = []

@@ -124,5 +124,6 @@ extension UsageItem {
             requestsOut: total.requestsOut, replicatedBytes: total.replicatedBytes,
             crossRackBytes: total.crossRackBytes, storedByteHours: total.storedByteHours,
             partitionSeconds: total.partitionSeconds, partitionHours: total.partitionHours)
+        tieredByteHours = total.tieredByteHours
     }
 }
