@@ -120,7 +120,7 @@ public final class AdminClient: Sendable {
     }
 
     func call<Request: Message, Response: Message>(
-        _ method: UnaryMethod<Request, Response>, _ request: Request
+        _ method: UnaryMethod<Request, Response>, _ request: Request, withinMilliseconds milliseconds: Int64? = nil
     ) async throws(RPCError) -> Response {
         var attemptCount = 0
         while true {
@@ -128,7 +128,7 @@ public final class AdminClient: Sendable {
             attemptCount += 1
             do throws(RPCError) {
                 return try await clients[turn % clients.count].call(
-                    method, request, deadlineMilliseconds: deadlineMilliseconds)
+                    method, request, deadlineMilliseconds: milliseconds ?? deadlineMilliseconds)
             } catch {
                 guard error.code.isAboutNode else { throw error }
                 _ = self.turn.compareExchange(expected: turn, desired: turn + 1, ordering: .relaxed)

@@ -103,6 +103,17 @@ public enum Admin {
     /// Has the leaders count ranges of their logs again. The results go to `__usage`.
     public static let usageRecount = UnaryMethod<UsageRecountRequest, UsageRecountResponse>(0x0191, "UsageRecount")
 
+    public static let tierStatus = UnaryMethod<TierStatusRequest, TierStatusResponse>(0x01a0, "TierStatus")
+    public static let tierFlush = UnaryMethod<TierFlushRequest, TierStatusResponse>(0x01a1, "TierFlush")
+    public static let tierCheck = UnaryMethod<TierCheckRequest, TierStatusResponse>(0x01a2, "TierCheck")
+    public static let tierVerify = UnaryMethod<TierVerifyRequest, TierVerifyResponse>(0x01a3, "TierVerify")
+    public static let restorableList =
+        UnaryMethod<RestorableListRequest, RestorableListResponse>(0x01a4, "RestorableList")
+    public static let topicRestore =
+        UnaryMethod<TopicRestoreRequest, TopicRestoreResponse>(0x01a5, "TopicRestore", isMutating: true)
+    public static let tierPurge =
+        UnaryMethod<TierPurgeRequest, TierPurgeResponse>(0x01a6, "TierPurge", isMutating: true)
+
     /// Every method above, ascending by id.
     public static let catalogue: [any DeclaredMethod] = [
         clusterInfo, health, doctor, metrics,
@@ -120,6 +131,7 @@ public enum Admin {
         accessList, accessAlter, userList, userAlter,
         roleAlter, userRotate, auditAppend, authenticate, registry,
         usageStart, usageRecount,
+        tierStatus, tierFlush, tierCheck, tierVerify, restorableList, topicRestore, tierPurge,
     ]
     public static let methods = catalogue.map(\.descriptor)
 }

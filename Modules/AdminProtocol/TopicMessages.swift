@@ -59,6 +59,8 @@ extension Admin {
         public var isRecordCountUpperBound = false
         /// Why this topic could not be described.
         public var error: RPCError?
+        /// nil unless the topic is tiered.
+        public var tier: TierSummary?
 
         public init() {}
 
@@ -75,6 +77,24 @@ extension Admin {
             try visitor.field(10, "error", &error)
             try visitor.field(11, "offlinePartitionCount", &offlinePartitionCount)
             try visitor.field(12, "isRecordCountUpperBound", &isRecordCountUpperBound)
+            try visitor.field(13, "tier", &tier)
+        }
+    }
+
+    /// What the object store has of a topic.
+    public struct TierSummary: Message {
+        public var byteCount: Int64 = 0
+        /// Counts offsets, as `TopicSummary.recordCount` does.
+        public var recordCount: Int64 = 0
+        /// How long it can be restored after the topic is deleted.
+        public var restorableMilliseconds: Int64 = 0
+
+        public init() {}
+
+        public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
+            try visitor.field(1, "byteCount", &byteCount)
+            try visitor.field(2, "recordCount", &recordCount)
+            try visitor.field(3, "restorableMilliseconds", &restorableMilliseconds)
         }
     }
 
@@ -116,6 +136,8 @@ extension Admin {
         public var configs: [ConfigEntry] = []
         /// Why this topic could not be described.
         public var error: RPCError?
+        /// nil unless the topic is tiered.
+        public var tier: TierSummary?
 
         public init() {}
 
@@ -127,6 +149,7 @@ extension Admin {
             try visitor.field(5, "partitions", &partitions)
             try visitor.field(6, "configs", &configs)
             try visitor.field(7, "error", &error)
+            try visitor.field(8, "tier", &tier)
         }
     }
 

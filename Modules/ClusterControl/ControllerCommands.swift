@@ -11,7 +11,8 @@ public enum ControllerCommands {
         CreatePartitions.self,
         CreateTopics.self, DeleteTopics.self, DescribeSettings.self, DrainBroker.self, ElectLeaders.self,
         EnsureInternalTopic.self, FenceBrokers.self, RaiseInternalReplication.self, RebalanceLeaders.self,
-        RegisterBroker.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self, RotateScramCredential.self,
+        RegisterBroker.self, RemoveTiers.self, RemoveTopics.self, ReplaceConfigs.self, ReportLoss.self,
+        RestoreTopic.self, RotateScramCredential.self,
         TestPolicies.self, UnregisterBroker.self, UpdateFeatures.self,
     ]
 }

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import AdminProtocol
+public import Primitives
+public import WireProtocol
+
+extension AdminClient {
+    /// The deadline of calls that list the object store, where a million objects take minutes.
+    private static let listingMilliseconds: Int64 = 900_000
+
+    /// How far the partitions of tiered topics are uploaded, and whether the store works.
+    ///
+    /// - Parameter topics: Empty means all tiered topics.
+    public func tierStatus(of topics: [String] = []) async throws(RPCError) -> Admin.TierStatusResponse {
+        try await call(Admin.tierStatus, .with { $0.topics = topics })
+    }
+
+    /// Has the leaders upload all that is stable, and returns their state when that is done or after a few seconds.
+    ///
+    /// - Parameter partitions: Empty means all.
+    public func flushTier(
+        of topic: String, _ partitions: [PartitionIndex] = []
+    ) async throws(RPCError) -> [Admin.TierPartition] {
+        try await call(Admin.tierFlush, .with { ($0.topic, $0.partitions) = (topic, partitions) }).partitions
+    }
+
+    /// Has every broker write, read, list and delete an object.
+    public func checkStore() async throws(RPCError) -> [Admin.StoreState] {
+        try await call(Admin.tierCheck, .init(), withinMilliseconds: Self.listingMilliseconds).brokers
+    }
+
+    /// Checks a part of one partition's objects. The answer says where the next call goes on.
+    public func verifyTier(_ request: Admin.TierVerifyRequest) async throws(RPCError) -> Admin.TierVerifyResponse {
+        try await call(Admin.tierVerify, request, withinMilliseconds: Self.listingMilliseconds)
+    }
+
+    /// The deleted topics that can be restored, by name and then the newest first.
+    ///
+    /// - Parameter includingLost: Also searches the object store for topics that the cluster does not know.
+    public func restorableTopics(
+        named name: String = "", includingLost: Bool = false
+    ) async throws(RPCError) -> [Admin.RestorableTopic] {
+        try await call(
+            Admin.restorableList, .with { ($0.name, $0.includesLost) = (name, includingLost) },
+            withinMilliseconds: includingLost ? Self.listingMilliseconds : nil
+        ).topics
+    }
+
+    /// Makes a topic of what the object store has of a deleted or lost one.
+    ///
+    /// The cluster does not know whose records these were, so it lets only its administrators do this.
+    public func restoreTopic(_ request: Admin.TopicRestoreRequest) async throws(RPCError) -> Admin.TopicRestoreResponse
+    {
+        try await call(Admin.topicRestore, request, withinMilliseconds: Self.listingMilliseconds)
+    }
+
+    /// Removes the objects of deleted topics for good.
+    ///
+    /// - Parameter folder: Chooses among namesakes; nil takes all of them.
+    public func purgeDeletedTopic(
+        _ name: String, folder: TopicID? = nil, validateOnly: Bool = false
+    ) async throws(RPCError) -> Admin.TierPurgeResponse {
+        try await call(
+            Admin.tierPurge, .with { ($0.name, $0.folderID, $0.validateOnly) = (name, folder, validateOnly) })
+    }
+}

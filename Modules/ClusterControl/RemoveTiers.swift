@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+public import Primitives
+
+/// Gives up retired folders in two steps, between which a broker removes their objects.
+///
+/// A restore and the first step exclude each other, so no topic comes back while its objects are being removed.
+public struct RemoveTiers: ControllerCommand {
+    public static var name: String { "RemoveTiers" }
+
+    public enum Step: String, Sendable, Codable {
+        /// The deleted topic can no longer be restored.
+        case discard
+        /// The cluster has no more objects in the discarded folder.
+        case forget
+    }
+
+    public var step: Step
+    /// The ids of the folders.
+    public var folders: [TopicID]
+
+    public init(_ step: Step, _ folders: [TopicID]) { (self.step, self.folders) = (step, folders) }
+
+    /// The folders that the step was refused for: a topic has them, or they are not discarded yet.
+    public typealias Outcome = [TopicID]
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        var decision = Decision<Outcome>([])
+        for id in folders {
+            guard let tier = state.image.tier(inFolder: id) else { continue }
+            guard var retirement = tier.retirement, step == .discard || retirement.remains == nil else {
+                decision.outcome.append(id)
+                continue
+            }
+            if step == .forget {
+                decision.records.append(.tierRemoved(folder: id))
+            } else if retirement.remains != nil {
+                retirement.remains = nil
+                decision.records.append(.tierSet(tier.folder, .retired(retirement)))
+            }
+        }
+        return decision
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+public import Metadata
+public import Primitives
+internal import Settings
+
+public enum RestoreRefusal: Error, Hashable, Sendable, Codable {
+    /// This topic has the folder.
+    case inUse(by: String)
+    /// The folder's objects are gone, or are being removed.
+    case discarded
+    case topic(CreateTopicRefusal)
+}
+
+/// Creates a topic that takes over a folder of the object store. It is checked like any other new topic.
+///
+/// The topic gets a new id, so that no replica mistakes an old log for one of its own.
+public struct RestoreTopic: ControllerCommand {
+    public static var name: String { "RestoreTopic" }
+
+    /// How far the leader epochs begin above the last known one. Consumers may have seen later epochs than the tier
+    /// has, and a cluster that was thought lost may still be raising them.
+    public static let epochGap: Int32 = 10_000
+
+    public var folder: TierFolder
+    /// Whether the folder is that of a topic which this cluster has deleted.
+    public var isDeleted: Bool
+    public var topic: NewTopic
+    /// One for each partition; nil if it has never uploaded.
+    public var pointers: [TierPointer?]
+    /// The highest leader epoch of any object in the folder.
+    public var lastEpoch: LeaderEpoch
+    /// Returns the outcome without writing anything.
+    public var validateOnly = false
+    /// Skips the policy checks for an approved exception.
+    public var ignoresPolicies = false
+
+    /// - Parameter configs: The topic's own settings, to which the tier is added.
+    public init(
+        _ folder: TierFolder, isDeleted: Bool, as name: String, replicationFactor: Int16, configs: [String: String],
+        pointers: [TierPointer?], lastEpoch: LeaderEpoch
+    ) {
+        (self.folder, self.isDeleted, self.pointers, self.lastEpoch) = (folder, isDeleted, pointers, lastEpoch)
+        var configs = configs
+        configs[TopicKey<Bool>.isTiered.name] = "true"
+        // These name brokers of moves that are over.
+        configs[TopicKey<ThrottledReplicas>.leaderThrottledReplicas.name] = nil
+        configs[TopicKey<ThrottledReplicas>.followerThrottledReplicas.name] = nil
+        topic = NewTopic(
+            name: name, partitionCount: Int32(pointers.count), replicationFactor: replicationFactor,
+            configs: configs.sorted { $0.key < $1.key }.map { NewTopic.Config(name: $0.key, value: $0.value) })
+    }
+
+    public typealias Outcome = Result<CreatedTopic, RestoreRefusal>
+
+    public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
+        let known = state.image.tier(inFolder: folder.id)
+        if let owner = known?.topic.flatMap({ state.image.topic($0) }) {
+            return Decision(.failure(.inUse(by: owner.name)))
+        }
+        if isDeleted || known != nil, known?.retirement?.remains == nil { return Decision(.failure(.discarded)) }
+        let last = max(lastEpoch, known?.retirement?.leaderEpoch ?? .zero)
+        let epoch = LeaderEpoch(Int32(clamping: Int64(last.rawValue) + Int64(Self.epochGap)))
+        var plan = TopicPlan(state, ignoresPolicies: ignoresPolicies)
+        var created: CreatedTopic
+        do throws(CreateTopicRefusal) {
+            created = try plan.add(topic, in: folder, firstEpoch: epoch, using: &entropy)
+        } catch {
+            return Decision(.failure(.topic(error)))
+        }
+        guard !validateOnly else {
+            created.id = .zero
+            return Decision(.success(created))
+        }
+        var records = [MetadataRecord.tierRemoved(folder: folder.id)] + plan.records
+        for case (let index, var pointer?) in pointers.enumerated() {
+            pointer.isAdopted = true
+            records.append(.tierCommitted(folder: folder.id, PartitionIndex(Int32(index)), pointer))
+        }
+        return Decision(.success(created), records: records)
+    }
+}
