@@ -30,9 +30,9 @@ SETTINGS = {"group.initial.rebalance.delay.ms": 100}
 class Cluster:
     def __init__(
         self, brokers=3, controllers=3, settings=None, namespaces=False, disk_size=None, racks=None, secure=False,
-        binaries=BINARIES, portals=0,
+        binaries=BINARIES, portals=0, environment=None,
     ):
-        self.binaries, self.claims = binaries, []
+        self.binaries, self.claims, self.environment = binaries, [], environment
         self.directory = Path(tempfile.mkdtemp(prefix="myelin-cluster-"))
         self.settings = {**SETTINGS, **(settings or {})}
         self.flags = ["--brokers", str(brokers), "--controllers", str(controllers), "--portals", str(portals)]
@@ -73,7 +73,7 @@ class Cluster:
     def tool(self, *arguments, check=True):
         result = subprocess.run(
             [sys.executable, TOOL, "--dir", str(self.directory), "--binaries", str(self.binaries), *arguments],
-            capture_output=True, text=True, timeout=180, env=clean_environment())
+            capture_output=True, text=True, timeout=180, env=clean_environment(self.environment))
         if check and result.returncode != 0:
             raise AssertionError(f"cluster {' '.join(arguments)}: exit {result.returncode}\n{result.stderr}")
         return result

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 
 import itertools
+from contextlib import closing
 
 import pytest
 from cluster import Cluster
 from node import Node
+from object_store import Bucket, S3Server
 
 counter = itertools.count()
 
@@ -71,6 +73,19 @@ def own_cluster():
     yield make
     for one in clusters:
         one.close()
+
+
+@pytest.fixture(scope="session")
+def s3_server():
+    with closing(S3Server()) as server:
+        yield server
+
+
+@pytest.fixture(scope="module")
+def bucket(s3_server):
+    """One bucket for the tests of a file. Start nodes with its `settings` and its `environment`."""
+    with closing(Bucket(s3_server)) as made:
+        yield made
 
 
 @pytest.fixture
