@@ -53,7 +53,8 @@ extension FetchRequest {
         place.partitionMaxBytes = byteCountMax
         (topic.topic, topic.partitions) = (partition.topic, [place])
         self.init()
-        (maxWaitMs, minBytes, maxBytes, topics) = (0, 0, byteCountMax, [topic])
+        // The broker waits only if the records have to come from the object store.
+        (maxWaitMs, minBytes, maxBytes, topics) = (500, 1, byteCountMax, [topic])
         isolationLevel = IsolationLevel.readCommitted.rawValue
     }
 }
@@ -73,10 +74,10 @@ extension CommittedBatches {
             }
             byteCount = bytes.count
         }
-        // Compaction has left nothing from the offset on.
-        if byteCount == 0, let answer { nextOffset = Offset(answer.lastStableOffset) }
+        // Compaction leaves a batch for every offset, so an empty answer means that a disk or the store is slow.
         guard nextOffset > offset else {
-            throw ClientError(.rpc(.unavailable), "\(partition) has nothing at offset \(offset)", isRetriable: true)
+            throw ClientError(
+                .rpc(.unavailable), "\(partition) has not supplied offset \(offset) yet", isRetriable: true)
         }
     }
 }
