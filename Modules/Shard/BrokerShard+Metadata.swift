@@ -66,6 +66,7 @@ extension BrokerShard {
         for partition in reconfigured {
             partition.settings = PartitionSettings(configs, topic: partition.topic)
         }
+        for partition in publication.delta.tiers.compactMap({ partitions[$0] }) { noteTier(of: partition) }
         maintainSoon(reconfigured.map(\.id))
         tellGroups(of: publication.delta)
         for topic in publication.delta.removedTopics { remove(topic) }

@@ -66,6 +66,7 @@ package final class BrokerShard {
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
     package private(set) lazy var queues = Queues(shard: self)
+    private(set) lazy var tierReader = TierReader(shard: self)
 
     private let secrets: Entropy
     private var timers = Timers()
@@ -277,6 +278,7 @@ extension BrokerShard {
         (dirty, wokenWatches, awaited) = ([], [], [])
         synchronizer.abandon()
         queues.abandon()
+        tierReader.abandon()
         discards = []
         frontEnd?.abandon()
         (auditing, usage) = (nil, nil)

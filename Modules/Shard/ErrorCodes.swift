@@ -134,6 +134,17 @@ extension ReadFailure {
     }
 }
 
+extension RecordReadFailure {
+    package var kafkaCode: ErrorCode {
+        switch self {
+        case .notLeader, .draining: .notLeaderOrFollower
+        case .log(let refusal): refusal.kafkaCode
+        case .unreadable: .kafkaStorageError
+        case .storeIsSlow: .requestTimedOut
+        }
+    }
+}
+
 extension ReadRefusal {
     package var kafkaCode: ErrorCode {
         switch self {

@@ -88,7 +88,8 @@ package final class FetchWatch {
             let hasMoved =
                 readsCommitted
                 ? partition.lastStableOffset > read.lastStableOffset : partition.highWatermark > read.highWatermark
-            if hasMoved { wake() } else { shard.markAwaited(partition) }
+            let hasArrived = read.awaitsStore && shard.tierReader.isLoaded(asked.target.fetchOffset, of: partition.id)
+            if hasMoved || hasArrived { wake() } else { shard.markAwaited(partition) }
         }
     }
 

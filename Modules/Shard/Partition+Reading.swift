@@ -6,6 +6,7 @@ package import Primitives
 internal import Replication
 internal import Settings
 package import StorageEngine
+internal import Tiering
 package import Transport
 
 /// Records found for a fetch, on their way to the connection's shard.
@@ -46,6 +47,8 @@ package struct PartitionRead: Sendable {
     package var divergence: EpochEnd?
     /// A replica nearer to the client, which it should read from instead (KIP-392).
     package var preferredReplica: NodeID?
+    /// Whether there are no records because they have yet to come from the object store.
+    var awaitsStore = false
 }
 
 /// The properties of a reader that decide which replica serves it and how far it may read.
@@ -98,7 +101,8 @@ extension BrokerShard {
 
     /// Reads the batches of one partition from `target.fetchOffset` on.
     ///
-    /// The reply comes in this round when all is in the page cache, else when the device has answered.
+    /// The reply comes in this round when all is in the page cache, else when the device has answered. It never waits
+    /// for the object store: the result is empty, and the partition's watchers are woken when the batches have arrived.
     func read(
         _ partition: Partition, _ target: FetchTarget, for reader: RecordReader = .ofLeader, byteCountMax: Int,
         minOneBatch: Bool, reply: @escaping (Result<PartitionRead, ReadFailure>) -> Void
@@ -111,7 +115,7 @@ extension BrokerShard {
         if let failure = checkEpoch(target.currentLeaderEpoch, of: partition) { return reply(.failure(failure)) }
         var read = PartitionRead(
             highWatermark: partition.highWatermark, lastStableOffset: partition.lastStableOffset,
-            logStartOffset: partition.log.logStartOffset)
+            logStartOffset: partition.startOffset)
         if let divergence = divergence(of: target, in: partition) {
             read.divergence = divergence
             return reply(.success(read))
@@ -125,6 +129,11 @@ extension BrokerShard {
         if !partition.isLeader, target.fetchOffset > partition.highWatermark {
             let isHeld = target.fetchOffset <= partition.log.logEndOffset
             return reply(isHeld ? .success(read) : .failure(.offsetNotAvailable))
+        }
+        // The start can pass records that the log still has.
+        if target.fetchOffset < read.logStartOffset, partition.tierPointer != nil {
+            let end = partition.log.writtenOffset
+            return reply(.failure(.log(.offsetOutOfRange(logStart: read.logStartOffset, logEnd: end))))
         }
         let request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,
@@ -166,11 +175,37 @@ extension BrokerShard {
     private func fail(
         _ request: LocatedRead, _ refusal: ReadRefusal, reply: (Result<PartitionRead, ReadFailure>) -> Void
     ) {
+        if request.partition.isTiered, let read = readTier(request, after: refusal) { return reply(.success(read)) }
         guard case .disk(let fault) = refusal, fault.isTemporary else { return reply(.failure(.log(refusal))) }
         // The disk is busy, not broken. The client gets an empty result and fetches again.
         var read = request.read
         read.abortedTransactions = []
         reply(.success(read))
+    }
+
+    /// Serves from the tier what the log has freed or cannot read. Returns nil if the log's refusal stands.
+    private func readTier(_ request: LocatedRead, after refusal: ReadRefusal) -> PartitionRead? {
+        let (partition, offset) = (request.partition, request.target.fetchOffset)
+        var read = request.read
+        read.abortedTransactions = []
+        guard partition.tierHolds(offset) else {
+            // A follower can learn of a new local start before it gets the pointer that has allowed it.
+            let isPastPointer = offset >= partition.tierPointer?.end ?? .zero && offset < partition.log.logStartOffset
+            return isPastPointer && (!partition.isLeader || offset >= partition.startOffset) ? read : nil
+        }
+        if case .closed = refusal { return nil }
+        if case .disk(let fault) = refusal, fault.isTemporary { return nil }
+        guard let batches = tierReader.batches(at: offset, of: partition, isConsumer: true) else {
+            read.awaitsStore = true
+            return read
+        }
+        let run = batches.read(
+            from: offset, below: request.bound, byteCountMax: request.byteCountMax, minOneBatch: request.minOneBatch)
+        guard let run else { return read }
+        (read.records, read.nextOffset) = (.bytes(run.bytes), run.nextOffset)
+        if request.reader.readsCommitted { read.abortedTransactions = run.aborted }
+        partition.fetchedByteCount += UInt64(run.bytes.count)
+        return read
     }
 
     private func count(_ records: FetchedRecords, of partition: Partition) {
@@ -333,7 +368,7 @@ extension BrokerShard {
             guard request.attemptsLeft > 0 else {
                 throw .disk(DiskFault(.read, target: request.partition.folder, errno: 5))
             }
-        } catch { return reply(.failure(.log(error))) }
+        } catch { return fail(request, error, reply: reply) }
         var next = request
         next.attemptsLeft -= 1
         locate(next, reply: reply)
@@ -357,7 +392,8 @@ extension BrokerShard {
             node.settings[.fetchesFromNearestReplica]
         else { return nil }
         return leader.views.first { follower in
-            guard follower.isInSync, follower.logStart <= offset, follower.logEnd >= offset,
+            guard follower.isInSync, follower.logStart <= offset || partition.tierHolds(offset),
+                follower.logEnd >= offset,
                 let broker = image.broker(follower.node)
             else {
                 return false

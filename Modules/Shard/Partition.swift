@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+package import Metadata
 internal import Metering
 package import Primitives
 internal import RecordBatch
@@ -86,6 +87,11 @@ package final class Partition {
     private var recoveryEnd: Offset?
     /// The last epoch in which an unclean election chose this replica, so that it checks with the others only once.
     var uncleanEpoch = LeaderEpoch.none
+    /// Present while the topic is tiered. `noteTier` copies this and the pointer from the metadata.
+    var tierFolder: TierFolder?
+    /// Present from the partition's first commit to the tier.
+    package internal(set) var tierPointer: TierPointer?
+    var isRestartingAtTier = false
     private var replicated: [Replicated] = []
     /// How many entries at the end of `replicated` are staged but not yet written.
     private var stagedReplicatedCount = 0
@@ -180,7 +186,7 @@ extension Partition {
 
     private func produced(_ appended: Appended, _ logAppendTime: Timestamp) -> ProducedBatch {
         ProducedBatch(
-            baseOffset: appended.baseOffset, logAppendTime: logAppendTime, logStartOffset: log.logStartOffset)
+            baseOffset: appended.baseOffset, logAppendTime: logAppendTime, logStartOffset: startOffset)
     }
 
     /// Stages the marker that ends a producer's transaction, like the `append` for batches.

@@ -3,6 +3,7 @@
 package import Primitives
 internal import RecordBatch
 package import StorageEngine
+internal import Tiering
 
 /// Why records could not be read from a partition.
 package enum RecordReadFailure: Error, Sendable {
@@ -13,20 +14,20 @@ package enum RecordReadFailure: Error, Sendable {
     case log(ReadRefusal)
     /// The batch at this offset does not decode.
     case unreadable(at: Offset)
+    /// Only the object store has the records, and it has not supplied them in time.
+    case storeIsSlow
 }
 
 extension BrokerShard {
+    /// How long the search for a group's first unread record waits for the object store. Other brokers wait for it.
+    private static let unreadRecordMilliseconds: Int64 = 1_500
+
     /// The first record at or after `timestamp` that consumers see; nil when there is none.
     package func offset(
         in partition: Partition, atOrAfter timestamp: Timestamp,
         reply: @escaping (Result<Offset?, RecordReadFailure>) -> Void
     ) {
-        let bound = partition.highWatermark
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in
-                try log.offset(atOrAfter: timestamp, below: bound, on: disk)
-            }
-        }) { reply($0.map { $0?.offset }.mapError { .log($0) }) }
+        search(partition, atOrAfter: timestamp, below: partition.highWatermark) { reply($0.map { $0?.offset }) }
     }
 
     /// Copies the batch that holds `offset`; empty at the high watermark.
@@ -95,6 +96,9 @@ extension BrokerShard {
         in partition: Partition, from offset: Offset,
         reply: @escaping (Result<TimestampedOffset?, RecordReadFailure>) -> Void
     ) {
+        guard offset >= partition.log.logStartOffset || !partition.tierHolds(offset) else {
+            return firstRecord(inTierOf: partition, from: offset, reply: reply)
+        }
         readBatch(of: partition, from: offset) { [self] result in
             do {
                 var batches = Batches(try result.get())
@@ -117,6 +121,25 @@ extension BrokerShard {
             } catch {
                 reply(.failure(.unreadable(at: offset)))
             }
+        }
+    }
+
+    /// While the store is slow, the reply is a record at `offset` without a time, so that the lag can still be counted.
+    private func firstRecord(inTierOf partition: Partition, from offset: Offset, reply: @escaping SearchReply) {
+        readTier(partition, from: offset, byteCountMax: 1, withinMilliseconds: Self.unreadRecordMilliseconds) {
+            [self] run in
+            guard let run else {
+                return reply(.success(TimestampedOffset(offset: offset, timestamp: .none, leaderEpoch: .none)))
+            }
+            do {
+                let batch = try Batch(parsing: run.bytes)
+                let header = batch.header
+                let isAborted = header.isTransactional && run.aborted.contains { $0.producerID == header.producerID }
+                if !header.isControl, !isAborted, let record = try firstRecord(of: batch, from: offset) {
+                    return reply(.success(record))
+                }
+            } catch { return reply(.failure(.unreadable(at: offset))) }
+            schedule(afterMilliseconds: 0) { [self] in firstRecord(in: partition, from: run.nextOffset, reply: reply) }
         }
     }
 

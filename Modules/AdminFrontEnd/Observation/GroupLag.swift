@@ -223,7 +223,8 @@ extension UnreadRecord {
     /// Whether a cached result is still valid.
     fileprivate func holds(in bounds: PartitionAnswer) -> Bool {
         switch self {
-        case .first(let offset, _): offset >= bounds.logStartOffset
+        // The time is missing if the object store was too slow.
+        case .first(let offset, let time): offset >= bounds.logStartOffset && time != .none
         case .nothing(let bound): bound == bounds.highWatermark
         }
     }

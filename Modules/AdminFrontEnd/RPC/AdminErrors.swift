@@ -195,6 +195,10 @@ extension RPCError {
         switch failure {
         case .notLeader: self = .ledElsewhere(topic, index)
         case .draining: self.init(.unavailable, "the node is stopping")
+        case .storeIsSlow:
+            self.init(
+                .unavailable, "the object store has not supplied the records of \(place) in time",
+                remedy: "'myelin tier status' tells more.")
         case .unreadable(let offset):
             self.init(kafka: .kafkaStorageError, "\(place) has records that cannot be read at offset \(offset)")
         case .log(.offsetOutOfRange(let start, let end)):

@@ -30,7 +30,7 @@ struct PartitionAnswer: Sendable {
     var timestamp: Timestamp?
 
     init(_ partition: Partition) {
-        logStartOffset = partition.log.logStartOffset
+        logStartOffset = partition.startOffset
         highWatermark = partition.highWatermark
         lastStableOffset = partition.lastStableOffset
     }
@@ -133,7 +133,7 @@ extension BrokerShard {
             return reply(.success(PartitionAnswer(partition)))
         }
         // If the offset has been trimmed away, start at the log start.
-        firstRecord(in: partition, from: max(partition.log.logStartOffset, offset)) { found in
+        firstRecord(in: partition, from: max(partition.startOffset, offset)) { found in
             reply(
                 found.map { record in
                     var answer = PartitionAnswer(partition)

@@ -28,7 +28,7 @@ struct PartitionState: Sendable {
     init(_ partition: Partition) {
         id = partition.id
         isLeader = partition.isLeader
-        logStartOffset = partition.log.logStartOffset
+        logStartOffset = partition.startOffset
         highWatermark = partition.highWatermark
         lastStableOffset = partition.lastStableOffset
         logEndOffset = partition.log.logEndOffset

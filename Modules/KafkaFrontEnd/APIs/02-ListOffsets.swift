@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import KafkaProtocol
+internal import Metadata
 internal import Primitives
 package import Shard
 internal import StorageEngine
@@ -11,10 +12,12 @@ private enum OffsetQuery: Sendable {
     case earliest
     /// The record with the largest timestamp (KIP-734).
     case maxTimestamp
-    /// The first offset on the local disk (KIP-405). Without tiered storage it equals `earliest`.
+    /// The first offset on the local disk (KIP-405). Without a tier it equals `earliest`.
     case earliestLocal
-    /// The last offset in tiered storage (KIP-1005) or the first that awaits upload (KIP-1023). Neither exists here.
-    case tiered
+    /// The last offset in the tier (KIP-1005).
+    case latestTiered
+    /// The first offset that awaits its upload to the tier (KIP-1023).
+    case earliestPendingUpload
     case time(Timestamp)
 
     init?(_ number: Int64, version: Int16) {
@@ -23,7 +26,8 @@ private enum OffsetQuery: Sendable {
         case -2: self = .earliest
         case -3 where version >= 7: self = .maxTimestamp
         case -4 where version >= 8: self = .earliestLocal
-        case -5 where version >= 9, -6 where version >= 11: self = .tiered
+        case -5 where version >= 9: self = .latestTiered
+        case -6 where version >= 11: self = .earliestPendingUpload
         case 0...: self = .time(Timestamp(number))
         default: return nil
         }
@@ -105,33 +109,23 @@ extension BrokerShard {
         _ query: OffsetQuery, in partition: Partition, below bound: Offset,
         reply: @escaping (Result<TimestampedOffset?, ErrorCode>) -> Void
     ) {
-        func plain(_ offset: Offset) -> Result<TimestampedOffset?, ErrorCode> {
-            .success(
-                TimestampedOffset(offset: offset, timestamp: .none, leaderEpoch: partition.log.epoch(of: offset)))
+        func plain(_ offset: Offset, _ epoch: LeaderEpoch? = nil) {
+            // Only the manifest has the epochs before the local start, and these answers must not wait for the store.
+            let epoch = epoch ?? partition.log.epoch(of: offset)
+            reply(.success(TimestampedOffset(offset: offset, timestamp: .none, leaderEpoch: epoch)))
         }
+        let (start, pointer) = (partition.startOffset, partition.tierPointer)
         switch query {
-        case .latest:
-            reply(
-                .success(
-                    TimestampedOffset(offset: bound, timestamp: .none, leaderEpoch: partition.leaderEpoch)))
-        case .earliest, .earliestLocal: reply(plain(partition.log.logStartOffset))
-        case .tiered: reply(.success(nil))
-        case .maxTimestamp:
-            search(partition, { log, disk throws(ReadRefusal) in try log.maxTimestamp(below: bound, on: disk) }, reply)
-        case .time(let time):
-            search(
-                partition,
-                { log, disk throws(ReadRefusal) in try log.offset(atOrAfter: time, below: bound, on: disk) }, reply)
+        case .latest: plain(bound, partition.leaderEpoch)
+        case .earliest: plain(start)
+        case .earliestLocal: plain(max(start, partition.log.logStartOffset))
+        case .latestTiered:
+            guard let pointer, pointer.start < pointer.end else { return reply(.success(nil)) }
+            plain(pointer.end - 1, pointer.lastEpoch)
+        case .earliestPendingUpload:
+            if partition.isTiered { plain(max(start, pointer?.end ?? start)) } else { reply(.success(nil)) }
+        case .maxTimestamp: searchLargestTimestamp(partition, below: bound) { reply($0.mapError(\.kafkaCode)) }
+        case .time(let time): search(partition, atOrAfter: time, below: bound) { reply($0.mapError(\.kafkaCode)) }
         }
-    }
-
-    private func search(
-        _ partition: Partition,
-        _ operation: @escaping (inout PartitionLog, any Disk) throws(ReadRefusal) -> TimestampedOffset?,
-        _ reply: @escaping (Result<TimestampedOffset?, ErrorCode>) -> Void
-    ) {
-        warming({ [self] () throws(ReadRefusal) in
-            try partition.withLog { log throws(ReadRefusal) in try operation(&log, disk) }
-        }) { reply($0.mapError(\.kafkaCode)) }
     }
 }

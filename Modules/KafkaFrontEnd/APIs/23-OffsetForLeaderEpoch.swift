@@ -22,8 +22,7 @@ extension BrokerShard {
                 )
             }
         }
-        askLeaders(items, { shard, partition, question, reply in reply(shard.epochEnd(question, in: partition)) }) {
-            [self] answers in
+        askLeaders(items, { $0.findEpochEnd($2, in: $1, reply: $3) }) { [self] answers in
             var answers = answers.makeIterator()
             var response = OffsetForLeaderEpochResponse()
             response.topics = request.topics.map { topic in
@@ -48,14 +47,16 @@ extension BrokerShard {
         }
     }
 
-    private func epochEnd(_ question: EpochQuestion, in partition: Partition) -> Result<EpochEnd?, ErrorCode> {
-        if let failure = checkEpoch(question.current, of: partition) { return .failure(failure.kafkaCode) }
-        guard question.asked != .none, question.asked <= partition.leaderEpoch else { return .success(nil) }
+    private func findEpochEnd(
+        _ question: EpochQuestion, in partition: Partition, reply: @escaping (Result<EpochEnd?, ErrorCode>) -> Void
+    ) {
+        if let failure = checkEpoch(question.current, of: partition) { return reply(.failure(failure.kafkaCode)) }
+        guard question.asked != .none, question.asked <= partition.leaderEpoch else { return reply(.success(nil)) }
         // An epoch later than the last record's ends at the log end, whether it is current or ended without any writes.
         // With no answer, or with the high watermark, which lags after an election, a consumer would conclude that
         // records were lost.
-        return .success(
-            partition.log.endOffset(of: question.asked)
-                ?? EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset))
+        endOffset(of: question.asked, in: partition) {
+            reply(.success($0 ?? EpochEnd(epoch: question.asked, endOffset: partition.log.logEndOffset)))
+        }
     }
 }

@@ -47,7 +47,7 @@ extension SharePartitionDriver {
 
     /// The records from the first of `runs` to the offset `end`. Those that retention has removed come without content.
     private func readRecords(of runs: [ShareState.Run], reply: @escaping ((records: [Record], end: Offset)?) -> Void) {
-        let (first, start) = (runs[0].offsets.lowerBound, partition.log.logStartOffset)
+        let (first, start) = (runs[0].offsets.lowerBound, partition.startOffset)
         guard first >= start else {
             let end = min(start, first + Self.bareLetterCountMax)
             let offsets = first.rawValue..<end.rawValue

@@ -145,7 +145,7 @@ final class SharePartitionDriver {
             settings = ShareSettings(of: key.group, reading: partition.topic, on: shard)
             core.rules = settings.rules
         }
-        core.logStarts(at: partition.log.logStartOffset)
+        core.logStarts(at: partition.startOffset)
     }
 
     private var hasNews: Bool { !waiting.isEmpty && (readableOffset != nil || shard.isDraining) }
@@ -225,7 +225,7 @@ final class SharePartitionDriver {
     private func findFirstOffset(_ reply: @escaping (Offset?) -> Void) {
         let end = partition.highWatermark
         switch settings.offsetReset {
-        case .earliest: reply(partition.log.logStartOffset)
+        case .earliest: reply(partition.startOffset)
         case .latest: reply(end)
         case .byDuration(let milliseconds):
             let wall = shard.wallClock

@@ -138,7 +138,11 @@ final class CatchUpDriver {
     /// Checks that the peer has this log's last record. If so, the logs match up to there and the rest can be copied.
     private func compare(_ round: Round, with peer: NodeID, upTo end: Offset) {
         let log = round.partition.log
-        guard log.writtenOffset > log.logStartOffset else { return copy(round, from: peer, upTo: end) }
+        // A log that has just restarted at the tier's end knows the epoch of the record before it.
+        let followsTier = log.latestEpoch != .none && round.partition.tierPointer?.end == log.writtenOffset
+        guard log.writtenOffset > log.logStartOffset || followsTier && log.writtenOffset > .zero else {
+            return copy(round, from: peer, upTo: end)
+        }
         let last = log.writtenOffset - 1
         ask(round, peer, last..<last + 1, byteCountMax: 1) { [self] bytes in
             let log = round.partition.log
@@ -164,11 +168,13 @@ final class CatchUpDriver {
 
     /// Restarts this log at the peer's log start, as a follower would, because retention on the peer has removed the
     /// records in between. The local records are discarded only once the peer has supplied new ones.
-    private func beginAgain(_ round: Round, at start: Offset, from peer: NodeID, upTo end: Offset) {
+    private func beginAgain(
+        _ round: Round, at start: Offset, after history: LogHistory?, from peer: NodeID, upTo end: Offset
+    ) {
         ask(round, peer, start..<end, byteCountMax: Self.pieceByteCountMax) { [self] bytes in
             do throws(LogFault) {
                 try round.partition.withLog { log throws(LogFault) in
-                    try log.resetDiscarding(to: start, on: shard.disk)
+                    try log.resetDiscarding(to: start, after: history, on: shard.disk)
                 }
             } catch {
                 shard.noteFault(error)
@@ -244,7 +250,8 @@ final class CatchUpDriver {
             switch answer.response.outcome {
             case .given: continuation(answer.batches)
             case .outOfRange where start >= round.partition.log.writtenOffset && start < end:
-                beginAgain(round, at: start, from: peer, upTo: end)
+                let history = answer.response.producers.map { LogHistory(producers: $0) }
+                beginAgain(round, at: start, after: history, from: peer, upTo: end)
             case .damaged, .outOfRange: refused(round)
             case .notHere, .unspecified: lost(round)
             }

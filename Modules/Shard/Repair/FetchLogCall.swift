@@ -59,6 +59,7 @@ extension BrokerShard {
             request.endOffset > request.startOffset
         else {
             response.outcome = .outOfRange
+            if request.startOffset < response.logStartOffset { response.producers = partition.producersBeforeLog }
             return reply(ReplicaAnswerBytes(response, .empty))
         }
         let byteCountMax = min(max(1, Int(request.byteCountMax)), Self.fetchLogByteCountMax)

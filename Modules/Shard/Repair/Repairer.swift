@@ -6,6 +6,7 @@ internal import NodeRuntime
 internal import Primitives
 internal import Settings
 internal import StorageEngine
+internal import Tiering
 internal import WireProtocol
 
 /// What the repairs of a shard have counted.
@@ -17,7 +18,7 @@ package struct RepairCounters: Sendable {
     package internal(set) var failedCount: UInt64 = 0
 }
 
-/// Repairs the damaged logs of a shard with bytes from other replicas.
+/// Repairs the damaged logs of a shard with bytes from other replicas, or else from the tier.
 ///
 /// A partition is enrolled whenever damage is found, and stays until its log is whole. A round tries each damaged range
 /// in turn. If damage remains, the next round follows after a pause that grows each time.
@@ -172,12 +173,31 @@ package final class Repairer {
         case .mend(let bytes): mend(damaged, with: bytes)
         case .finished(.mended): nextRange(of: damaged)
         case .finished(.exhausted(let copy)):
-            damaged.leaderCopies.append(copy)
-            // Yield to the loop after each range. With no peer to ask, thousands of ranges would end in one turn.
-            shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
-                guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
-                nextRange(of: damaged)
+            mendFromTier(repair.damage, of: damaged.partition) { [weak self, weak damaged] isMended in
+                if !isMended { damaged?.leaderCopies.append(copy) }
+                // Yield to the loop after each range. With no peer to ask, thousands of ranges would end in one turn.
+                self?.shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
+                    guard let self, let damaged, damagedPartitions[damaged.partition.id] === damaged else { return }
+                    nextRange(of: damaged)
+                }
             }
+        }
+    }
+
+    /// The tier has the batches as they were stored, unless it has been compacted since. The log then refuses them.
+    private func mendFromTier(_ damage: LogDamage, of partition: Partition, then done: @escaping (Bool) -> Void) {
+        let offsets = damage.offsets
+        guard partition.tierHolds(offsets.lowerBound) else { return done(false) }
+        shard.readTier(
+            partition, from: offsets.lowerBound, below: offsets.upperBound,
+            byteCountMax: Int(RangeRepair.pieceByteCountMax)
+        ) { [self] run in
+            // The tier may hold another history than a follower that has not compared its log with the leader's.
+            guard let run, shard.partitions[partition.id] === partition, partition.isLeader || partition.isMatched,
+                case .success(let left) = mend(damage, of: partition, with: run.bytes)
+            else { return done(false) }
+            guard let left else { return done(true) }
+            shard.schedule(afterMilliseconds: 0) { [self] in mendFromTier(left, of: partition, then: done) }
         }
     }
 
@@ -202,27 +222,37 @@ package final class Repairer {
 
     private func mend(_ damaged: DamagedPartition, with bytes: SharedBytes) {
         guard let damage = damaged.repair?.damage else { return }
-        do throws(MendRefusal) {
-            let left = try damaged.partition.withLog { log throws(MendRefusal) in
-                try log.mend(damage, with: bytes, on: shard.disk)
-            }
-            metrics.mendedByteCount += UInt64(bytes.count)
-            damaged.told = damaged.partition.log.damages
-            if left == nil {
-                metrics.mendedCount += 1
-                shard.logger.notice("\(damaged.partition.folder): offsets \(damage.offsets) are mended")
-            }
-            damaged.repair?.mended(left: left)
-        } catch {
-            shard.logger.error(
-                "\(damaged.partition.folder): offsets \(damage.offsets) cannot be mended: \(error)", limitedBy: "mend")
-            if case .log(let fault) = error { shard.noteFault(fault) }
-            let isUnfit = if case .doesNotFit = error { true } else { false }
-            damaged.repair?.refused(isUnfit: isUnfit)
+        switch mend(damage, of: damaged.partition, with: bytes) {
+        case .success(let left): damaged.repair?.mended(left: left)
+        case .failure(.doesNotFit): damaged.repair?.refused(isUnfit: true)
+        case .failure: damaged.repair?.refused(isUnfit: false)
         }
         // A turn of the loop between pieces: large damage must not hold up the shard.
         shard.schedule(afterMilliseconds: 0) { [weak self, weak damaged] in
             if let self, let damaged { carryOn(damaged) }
+        }
+    }
+
+    /// - Returns: What is left of the damage.
+    private func mend(
+        _ damage: LogDamage, of partition: Partition, with bytes: SharedBytes
+    ) -> Result<LogDamage?, MendRefusal> {
+        do throws(MendRefusal) {
+            let left = try partition.withLog { log throws(MendRefusal) in
+                try log.mend(damage, with: bytes, on: shard.disk)
+            }
+            metrics.mendedByteCount += UInt64(bytes.count)
+            damagedPartitions[partition.id]?.told = partition.log.damages
+            if left == nil {
+                metrics.mendedCount += 1
+                shard.logger.notice("\(partition.folder): offsets \(damage.offsets) are mended")
+            }
+            return .success(left)
+        } catch {
+            shard.logger.error(
+                "\(partition.folder): offsets \(damage.offsets) cannot be mended: \(error)", limitedBy: "mend")
+            if case .log(let fault) = error { shard.noteFault(fault) }
+            return .failure(error)
         }
     }
 }

@@ -27,6 +27,12 @@ struct AppendFrameBuilder {
         runs += run.pieces
         byteCount += run.byteCount
     }
+
+    /// Adds a snapshot of producers to the latest order.
+    mutating func attach(producers: SharedBytes) {
+        frame.partitions[frame.partitions.count - 1].producers = producers
+        byteCount += producers.count
+    }
 }
 
 /// One partition of a frame as it arrived.
@@ -34,6 +40,8 @@ struct ReceivedAppend: Sendable {
     let partition: PartitionID
     let header: AppendHeader
     let batches: SharedBytes
+    /// With an order to restart in a tiered partition, the snapshot of the producers before the new start.
+    let producers: SharedBytes?
 
     /// - Throws: If the message is malformed or its byte counts do not match the attachment.
     static func decode(_ payload: Payload) throws(DecodeError) -> [ReceivedAppend] {
@@ -45,7 +53,7 @@ struct ReceivedAppend: Sendable {
             appends.append(
                 ReceivedAppend(
                     partition: PartitionID(topic: partition.topicID, index: partition.partitionIndex),
-                    header: try AppendHeader(partition), batches: batches))
+                    header: try AppendHeader(partition), batches: batches, producers: partition.producers))
         }
         return appends
     }

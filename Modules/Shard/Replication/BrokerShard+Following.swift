@@ -30,7 +30,7 @@ extension BrokerShard {
 
     /// Runs one truncation per turn of the loop. Each waits for several synchronizes, and a broker that returns with an
     /// empty disk gets one for every partition.
-    private func discardInTurn(_ body: @escaping () -> Void) {
+    func discardInTurn(_ body: @escaping () -> Void) {
         discards.append(body)
         if discards.count == 1 { discardSoon() }
     }
@@ -74,7 +74,7 @@ extension BrokerShard {
             let wasMatched = partition.isMatched
             let logStart = partition.log.logStartOffset
             try partition.replicate(
-                append.header, append.batches, at: wallClock, on: disk,
+                append.header, append.batches, producers: append.producers, at: wallClock, on: disk,
                 mayDiscard: { lossReports.mayDiscard($0, of: partition, in: epoch) }, reply: reply)
             replicator.metrics.receivedByteCount += UInt64(append.batches.count)
             if !wasMatched, partition.isMatched { lossReports.becomeDue() }

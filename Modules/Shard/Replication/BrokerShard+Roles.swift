@@ -14,6 +14,7 @@ extension BrokerShard {
 
     /// Takes the role that the metadata gives to a replica of this shard.
     func assign(_ image: PartitionImage, to partition: Partition) {
+        noteTier(of: partition)
         // A leader's frame may have brought a later epoch than the metadata has so far.
         guard image.leaderEpoch >= partition.leaderEpoch else { return }
         if image.leader == node.id, isRegistered {
@@ -33,10 +34,11 @@ extension BrokerShard {
         if isUnclean, !partition.isLeader, partition.uncleanEpoch < image.leaderEpoch {
             (partition.mustAskPeers, partition.uncleanEpoch) = (true, image.leaderEpoch)
         }
-        guard !partition.mustAskPeers || image.replicas.count == 1 else {
+        let lacksTierEnd = partition.lacksTierEnd && partition.log.latestEpoch <= image.leaderEpoch
+        guard !lacksTierEnd, !partition.mustAskPeers || image.replicas.count == 1 else {
             // Move to the new epoch now, so that earlier leaders are fenced.
             if image.leaderEpoch > partition.leaderEpoch { follow(partition, in: image.leaderEpoch) }
-            return catchUpDriver.begin(partition)
+            return lacksTierEnd ? restartAtTierEnd(partition) : catchUpDriver.begin(partition)
         }
         // Either there is no other replica to ask, or all have been asked.
         partition.mustAskPeers = false

@@ -36,13 +36,15 @@ extension Partition {
 extension Partition {
     /// Applies an append from the current leader. `reply` is called when it is durable here, or refused.
     ///
-    /// - Parameter mayDiscard: Whether the log may be truncated as decided. If not, the leader tries again later.
+    /// - Parameters:
+    ///   - producers: The snapshot that came with an order to restart.
+    ///   - mayDiscard: Whether the log may be truncated as decided. If not, the leader tries again later.
     func replicate(
-        _ header: AppendHeader, _ batches: SharedBytes, at wall: Timestamp, on disk: any Disk,
+        _ header: AppendHeader, _ batches: SharedBytes, producers: SharedBytes?, at wall: Timestamp, on disk: any Disk,
         mayDiscard: (FollowerDecision) -> Bool, reply: @escaping (AppendAnswer) -> Void
     ) throws(LogFault) {
         noteComparison(header)
-        let decision = try carryOut(header, at: wall, on: disk, mayDiscard)
+        let decision = try carryOut(header, producers: producers, on: disk, mayDiscard)
         switch decision {
         case .answer(let answer): reply(answer)
         case .append(let offset):
@@ -84,7 +86,7 @@ extension Partition {
 
     /// Performs the truncations that must precede an append, and returns the decision that follows them.
     private func carryOut(
-        _ header: AppendHeader, at wall: Timestamp, on disk: any Disk, _ mayDiscard: (FollowerDecision) -> Bool
+        _ header: AppendHeader, producers: SharedBytes?, on disk: any Disk, _ mayDiscard: (FollowerDecision) -> Bool
     ) throws(LogFault) -> FollowerDecision {
         while true {
             let decision = decide(header)
@@ -92,18 +94,19 @@ extension Partition {
             case .answer, .append: return decision
             case .cut, .restart:
                 guard mayDiscard(decision) else { return .answer(.failed) }
-                try discard(decision, on: disk)
+                try discard(decision, producers: producers, on: disk)
             }
             discarded()
         }
     }
 
-    private func discard(_ decision: FollowerDecision, on disk: any Disk) throws(LogFault) {
+    private func discard(_ decision: FollowerDecision, producers: SharedBytes?, on disk: any Disk) throws(LogFault) {
         try withLog { log throws(LogFault) in
             switch decision {
             case .answer, .append: preconditionFailure("\(decision) discards nothing")
             case .cut(let offset): try log.truncateDiscarding(from: offset, on: disk)
-            case .restart(let offset): try log.resetDiscarding(to: offset, on: disk)
+            case .restart(let offset):
+                try log.resetDiscarding(to: offset, after: producers.map { LogHistory(producers: $0) }, on: disk)
             }
         }
     }

@@ -76,6 +76,9 @@ extension Replicator {
         }
         guard plan.byteCountMax > 0 else {
             frame.add(plan.header, of: partition.id)
+            if case .restart = plan.header.order, let producers = partition.producersBeforeLog {
+                frame.attach(producers: producers)
+            }
             return partition.leader?.hasNext(for: broker.id) == true
         }
         guard let run = batches(of: partition, for: plan, to: broker) else {

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import NodeRuntime
+internal import Primitives
+internal import StorageEngine
+internal import Tiering
+
+// The tier wins every election: what a leader has committed to the store stays part of the partition. So an elected
+// replica whose log does not lead up to the tier's end begins a new log there. That happens after an unclean election,
+// after the loss of a disk, and in a restored topic.
+
+extension Partition {
+    /// Whether the log ends before the tier does, or has other records there.
+    var lacksTierEnd: Bool {
+        guard let pointer = tierPointer, pointer.end > log.logStartOffset else { return false }
+        guard pointer.end <= log.writtenOffset else { return true }
+        // Damage can hide where an epoch begins, and a restart would drop the records after the tier's end.
+        return pointer.lastEpoch != .none && log.damages.isEmpty && log.epoch(of: pointer.end - 1) != pointer.lastEpoch
+    }
+}
+
+extension BrokerShard {
+    /// How long the partition stays without a leader for the sake of the manifest's producers.
+    private static let manifestMilliseconds: Int64 = 5_000
+    private static let restartPauseMilliseconds: Int64 = 200
+
+    /// Restarts the log of an elected replica at the tier's end, and then gives it its role again.
+    func restartAtTierEnd(_ partition: Partition) {
+        guard !partition.isRestartingAtTier, let pointer = partition.tierPointer else { return }
+        partition.isRestartingAtTier = true
+        let restart = { [self] (producers: SharedBytes?) in
+            discardInTurn { [self] in self.restart(partition, at: pointer, producers: producers) }
+        }
+        // The producers of a restored topic may be those of another cluster, whose ids this one hands out again.
+        guard !pointer.isAdopted else { return restart(nil) }
+        let deadline = now.advanced(byMilliseconds: Self.manifestMilliseconds)
+        let reply = answering(by: deadline, else: nil, restart)
+        tierReader.indexes.manifest(of: partition) { reply($0?.producers) }
+    }
+
+    private func restart(_ partition: Partition, at pointer: TierPointer, producers: SharedBytes?) {
+        partition.isRestartingAtTier = false
+        guard partitions[partition.id] === partition, !isDraining, let known = image.partition(partition.id) else {
+            return
+        }
+        // Another broker may have been elected meanwhile, and may have committed more.
+        guard known.leader == node.id, known.leaderEpoch == partition.leaderEpoch, partition.tierPointer == pointer,
+            partition.lacksTierEnd
+        else { return assign(known, to: partition) }
+        let end = partition.log.writtenOffset
+        do throws(LogFault) {
+            let history = LogHistory(producers: producers, lastEpoch: pointer.lastEpoch)
+            try partition.withLog { log throws(LogFault) in
+                try log.resetDiscarding(to: pointer.end, after: history, on: disk)
+            }
+        } catch {
+            partition.discarded()
+            noteFault(error)
+            note(diskRefuses: true, partition.id)
+            schedule(afterMilliseconds: Self.restartPauseMilliseconds) { [self] in
+                restart(partition, at: pointer, producers: producers)
+            }
+            return
+        }
+        partition.discarded()
+        (partition.isDoubtful, partition.unmendableIn) = (false, nil)
+        note(diskRefuses: false, partition.id)
+        logger.notice(
+            "\(partition.folder): the log ended at \(end), and begins again at \(pointer.end), where the tier ends",
+            limitedBy: "tier restart")
+        if producers == nil, !pointer.isAdopted {
+            logger.warning(
+                "\(partition.folder) leads without its earlier producers, because its manifest cannot be read",
+                limitedBy: "tier producers")
+        }
+        assign(known, to: partition)
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+package import Primitives
+internal import StorageEngine
+
+extension Partition {
+    package var isTiered: Bool { tierFolder != nil }
+
+    /// The first offset that clients may read, from the tier or from the log. `log.logStartOffset` is the local start.
+    package var startOffset: Offset {
+        guard let pointer = tierPointer else { return log.logStartOffset }
+        // After a restart, the high watermark is too low for a moment.
+        return min(pointer.start < pointer.end ? pointer.start : max(pointer.start, log.logStartOffset), highWatermark)
+    }
+
+    package func tierHolds(_ offset: Offset) -> Bool {
+        tierPointer.map { offset >= $0.start && offset < $0.end } ?? false
+    }
+
+    /// What a replica that begins at this log's start must know of the earlier producers. Nil without a tier, where
+    /// their records are gone.
+    var producersBeforeLog: SharedBytes? { isTiered ? log.producerSnapshot(before: log.logStartOffset) : nil }
+}
+
+extension BrokerShard {
+    /// Gives a partition the folder and the pointer that the metadata has for it.
+    func noteTier(of partition: Partition) {
+        let tier = image.tier(of: partition.id.topic)
+        let (folder, pointer) = (tier?.folder, tier?.pointer(of: partition.id.index))
+        guard folder != partition.tierFolder || pointer != partition.tierPointer else { return }
+        (partition.tierFolder, partition.tierPointer) = (folder, pointer)
+        // A fetch may be waiting for this pointer.
+        partition.wakeWatchers()
+    }
+}

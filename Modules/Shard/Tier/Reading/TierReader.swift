@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import NodeRuntime
+internal import ObjectStorage
+internal import Primitives
+internal import Settings
+internal import StorageEngine
+internal import Tiering
+
+/// Brings the batches that a shard's readers need from the object store into memory, as its `RangeCache` decides.
+///
+/// It keeps no list of readers. When a load ends, well or badly, it wakes the partition's watchers, which ask again.
+/// - SeeAlso: docs/internals/tier-reading.md
+final class TierReader {
+    private struct Place: Hashable {
+        let partition: PartitionID
+        let offset: Offset
+        let isAhead: Bool
+    }
+
+    /// A failure is passed on only after this pause, so that readers may try again at once.
+    private static let pauseMilliseconds: Int64 = 500
+    private static let tickMilliseconds: Int64 = 500
+    /// A reader beyond this number is ignored, and asks again with its next fetch.
+    private static let planningCountMax = 20_000
+    /// Far longer than a new pointer takes to reach a broker.
+    private static let missingMilliseconds: Int64 = 3_000
+    private static let missingCountMax = 10_000
+
+    private unowned let shard: BrokerShard
+    let indexes: TierIndexes
+    private var cache: RangeCache
+    /// The offsets whose ranges wait for a manifest, a page or a footer.
+    private var planning: Set<Place> = []
+    private var missingSince: [String: Instant] = [:]
+    private var isTicking = false
+
+    init(shard: BrokerShard) {
+        self.shard = shard
+        indexes = TierIndexes(shard: shard)
+        cache = RangeCache(capacity: shard.node.settings[.tierReadBufferBytes] / shard.node.shardCount)
+    }
+
+    /// The batches around an offset that the tier holds. If they are not in memory, this begins to load them.
+    ///
+    /// - Parameter isConsumer: Whether to read ahead.
+    func batches(at offset: Offset, of partition: Partition, isConsumer: Bool) -> VerifiedBatches? {
+        let found = cache.lookUp(offset, of: partition.id, isConsumer: isConsumer, at: shard.now)
+        tick()
+        guard case .absent = found else {
+            startLoads()
+            if isConsumer { readAhead(of: offset, in: partition) }
+            return if case .loaded(let batches) = found { batches } else { nil }
+        }
+        plan(offset, of: partition) { [self] range, folder in
+            cache.demand(range, in: folder, for: offset, of: partition.id, at: shard.now)
+            startLoads()
+            if isConsumer { readAhead(of: offset, in: partition) }
+        }
+        return nil
+    }
+
+    func abandon() { indexes.abandon() }
+
+    func isLoaded(_ offset: Offset, of id: PartitionID) -> Bool { cache.isLoaded(offset, of: id) }
+
+    /// Waits for the batches around `offset`. The reply is nil if the tier does not hold that offset, or if a load
+    /// fails after `deadline`.
+    func awaitBatches(
+        at offset: Offset, of partition: Partition, until deadline: Instant, reply: @escaping (VerifiedBatches?) -> Void
+    ) {
+        guard partition.tierHolds(offset), shard.partitions[partition.id] === partition, !shard.isDraining,
+            shard.now < deadline
+        else { return reply(nil) }
+        if let found = batches(at: offset, of: partition, isConsumer: false) { return reply(found) }
+        let watch = shard.nextWatch()
+        partition.watch(watch, readsCommitted: false) { [self] in
+            partition.unwatch(watch)
+            shard.schedule(afterMilliseconds: 0) { [self] in
+                awaitBatches(at: offset, of: partition, until: deadline, reply: reply)
+            }
+        }
+    }
+
+    // MARK: Ranges
+
+    private func readAhead(of offset: Offset, in partition: Partition) {
+        guard let next = cache.offsetAhead(of: offset, in: partition.id), next < partition.log.logStartOffset,
+            partition.tierHolds(next)
+        else { return }
+        plan(next, of: partition, isAhead: true) { [self] range, folder in
+            guard let load = cache.readAhead(range, in: folder, for: offset, of: partition.id, at: shard.now) else {
+                return
+            }
+            start(load)
+            readAhead(of: offset, in: partition)
+        }
+    }
+
+    /// Finds the range that begins with `offset`, unless that is being done. After a failure it wakes the readers.
+    private func plan(
+        _ offset: Offset, of partition: Partition, isAhead: Bool = false,
+        then use: @escaping (PieceRange, PartitionFolder) -> Void
+    ) {
+        let place = Place(partition: partition.id, offset: offset, isAhead: isAhead)
+        guard let folder = partition.tierFolder?.partition(partition.id.index), planning.count < Self.planningCountMax,
+            planning.insert(place).inserted
+        else { return }
+        let done = { [self] (range: PieceRange?) in
+            planning.remove(place)
+            if let range { return use(range, folder) }
+            if !isAhead { shard.schedule(afterMilliseconds: 1) { [self] in wake(place.partition) } }
+        }
+        indexes.find(TierQuery(from: offset), of: partition, in: folder) { [self] found in
+            // The start may have passed the offset meanwhile.
+            guard let piece = found?.piece, piece.offsets.contains(offset) else { return done(nil) }
+            guard piece.byteCount > cache.rangeByteCount else { return done(PieceRange(whole: piece, from: offset)) }
+            indexes.footer(of: piece, of: partition.id, in: folder) { [self] footer in
+                done(footer.map { PieceRange(of: piece, $0, from: offset, byteCount: cache.rangeByteCount) })
+            }
+        }
+    }
+
+    private func startLoads() {
+        while let load = cache.nextLoad(at: shard.now) { start(load) }
+    }
+
+    private func start(_ load: RangeCache.Load) {
+        let range = load.range
+        shard.metrics.tier.readAheadByteCount = cache.byteCount
+        get(range.piece.name, range.positions, of: load.partition, in: load.folder) { bytes throws(TierFormatError) in
+            try range.verify(bytes)
+        } reply: { [self] batches in
+            if let batches { cache.loaded(load, batches, at: shard.now) } else { cache.failed(load) }
+            startLoads()
+            wake(load.partition)
+        }
+    }
+
+    private func wake(_ id: PartitionID) { shard.partitions[id]?.wakeWatchers() }
+
+    private func tick() {
+        guard !isTicking else { return }
+        isTicking = true
+        shard.schedule(afterMilliseconds: Self.tickMilliseconds) { [self] in
+            isTicking = false
+            cache.expire(at: shard.now)
+            indexes.expire(isIdle: cache.isEmpty)
+            startLoads()
+            shard.metrics.tier.readAheadByteCount = cache.byteCount
+            if !cache.isEmpty || !indexes.isEmpty { tick() }
+        }
+    }
+
+    // MARK: Requests
+
+    /// Gets a part of an object, and decodes it away from the loop. After a failure the reply is nil, and comes late.
+    func get<Value: Sendable>(
+        _ name: ObjectName, _ positions: Range<Int>, of id: PartitionID, in folder: PartitionFolder,
+        decode: @escaping @Sendable (SharedBytes) throws(TierFormatError) -> Value, reply: @escaping (Value?) -> Void
+    ) {
+        let path = folder.path(of: name)
+        let fail = { [self] in _ = shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { reply(nil) } }
+        guard let store = shard.store else {
+            shard.logger.error("\(path) cannot be read: this broker has no myelin.store.url", limitedBy: "no store")
+            return fail()
+        }
+        tick()
+        store.get(path, positions) { [self] outcome in
+            switch outcome {
+            case .failure(let fault):
+                if fault.kind == .missing { noteMissing(path, of: id) }
+                fail()
+            case .success(let bytes):
+                store.compute({ Result { () throws(TierFormatError) in try decode(bytes) } }) { [self] decoded in
+                    switch decoded {
+                    case .success(let value): reply(value)
+                    case .failure(let error):
+                        noteDamage("\(path) \(error)")
+                        fail()
+                    }
+                }
+            }
+        }
+    }
+
+    /// Compaction or retention may have just replaced the object. It is lost only if readers keep being sent to it.
+    private func noteMissing(_ path: String, of id: PartitionID) {
+        indexes.distrustManifest(of: id)
+        if missingSince.count >= Self.missingCountMax { missingSince = [:] }
+        let since = missingSince[path] ?? shard.now
+        missingSince[path] = since
+        if since.advanced(byMilliseconds: Self.missingMilliseconds) <= shard.now { noteDamage("\(path) is missing") }
+    }
+
+    private func noteDamage(_ sentence: String) {
+        shard.metrics.tier.damagedReadCount += 1
+        shard.logger.error("readers of the tier are held up: \(sentence)", limitedBy: "tier damage")
+    }
+}
