@@ -125,7 +125,7 @@ let modules: [Target] = [
     module("Replication", .on, ["Primitives", "RecordBatch"]),
     module("Groups", .on, ["Primitives", "Text"]),
     module("ShareGroups", .on, ["Primitives"]),
-    module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine"]),
+    module("Tiering", .on, ["Primitives", "RecordBatch", "StorageEngine", "DequeModule"]),
     module("Transactions", .on, ["Primitives"]),
     module("SchemaRegistry", .on, ["Primitives", "Text", "Cryptography", "HashTreeCollections"]),
     module("DataContracts", .off, ["Primitives", "Text", "Cryptography", "Tenancy", "SchemaRegistry"]),

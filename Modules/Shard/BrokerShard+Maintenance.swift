@@ -41,10 +41,13 @@ extension BrokerShard {
         let wall = wallClock
         // Purge first: on a full disk the other steps may fail until space is freed.
         purge(partition)
+        let bound = tierWriter.retentionBound(of: partition)
+        let startMin = tierWriter[partition.id]?.logStartMin ?? .zero
         do throws(LogFault) {
             try partition.withLog { log throws(LogFault) in
                 log.expireProducers(at: wall)
-                let decision = log.retention(at: wall, below: partition.highWatermark)
+                if log.logStartOffset < startMin { try log.advanceLogStart(to: startMin, at: wall, on: disk) }
+                let decision = log.retention(at: wall, below: bound)
                 if !decision.isEmpty {
                     try log.remove(decision, at: wall, on: disk)
                     metrics.removed(decision)

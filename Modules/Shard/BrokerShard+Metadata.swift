@@ -85,6 +85,7 @@ extension BrokerShard {
             }
             reassign(partition, image)
         }
+        tierWriter.follow(publication.delta, reconfigured: reconfigured)
         if isRegistered, !wasRegistered { deleteDepartedReplicas() }
         removeDeleted()
     }

@@ -66,6 +66,8 @@ package final class BrokerShard {
     package private(set) lazy var repairer = Repairer(shard: self)
     private(set) lazy var catchUpDriver = CatchUpDriver(shard: self)
     package private(set) lazy var queues = Queues(shard: self)
+    package private(set) lazy var manifests = ManifestCache(shard: self)
+    package private(set) lazy var tierWriter = TierWriter(shard: self)
     private(set) lazy var tierReader = TierReader(shard: self)
 
     private let secrets: Entropy
@@ -278,6 +280,8 @@ extension BrokerShard {
         (dirty, wokenWatches, awaited) = ([], [], [])
         synchronizer.abandon()
         queues.abandon()
+        manifests.abandon()
+        tierWriter.abandon()
         tierReader.abandon()
         discards = []
         frontEnd?.abandon()

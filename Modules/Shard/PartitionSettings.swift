@@ -5,6 +5,7 @@ internal import Primitives
 internal import RecordBatch
 internal import Settings
 package import StorageEngine
+internal import Tiering
 
 /// The settings of a topic as its partitions use them: read once for each change, not for each request.
 package struct PartitionSettings: Sendable {
@@ -27,6 +28,8 @@ package struct PartitionSettings: Sendable {
     package var isInternal: Bool
     /// nil: records are not checked against schemas.
     var schemas: SchemaSettings?
+    /// nil: the topic is not tiered. Otherwise the limits in `log` only free the disk, and these delete records.
+    var tier: TierPolicy?
 
     package init(_ configs: EffectiveConfigs, topic: String) {
         batchBytesMax = min(configs[.batchBytesMax, of: topic], Int(batchByteCountLimit))
@@ -53,6 +56,7 @@ package struct PartitionSettings: Sendable {
         log.retentionMilliseconds = deletes && milliseconds >= 0 ? Int64(milliseconds) : nil
         log.retentionByteCount = deletes && byteCount >= 0 ? Int64(byteCount) : nil
         log.fileDeleteDelayMilliseconds = Int64(configs[.fileDeleteDelayMilliseconds, of: topic])
+        if configs[.isTiered, of: topic] { addTier(configs, topic: topic) }
         guard compacts else { return }
         var compaction = CompactionConfiguration()
         compaction.dirtyRatioMin = configs[.dirtyRatioMin, of: topic]
@@ -62,6 +66,22 @@ package struct PartitionSettings: Sendable {
         log.compaction = compaction
         // Only closed segments are compacted, so the active one must roll within the maximum lag.
         log.segmentMilliseconds = min(log.segmentMilliseconds, compaction.lagMillisecondsMax)
+    }
+
+    private mutating func addTier(_ configs: EffectiveConfigs, topic: String) {
+        var policy = TierPolicy()
+        policy.copies = !configs[.tierCopyIsDisabled, of: topic]
+        policy.pieceByteCount = configs[.tierPieceBytes, of: topic]
+        policy.uploadIntervalMilliseconds = Int64(configs[.tierUploadIntervalMilliseconds, of: topic])
+        (policy.retentionMilliseconds, policy.retentionByteCount) = (log.retentionMilliseconds, log.retentionByteCount)
+        tier = policy
+        guard policy.copies else { return }
+        // Freeing the disk deletes no record, so it applies whatever the cleanup policy.
+        let milliseconds = configs[.localRetentionMilliseconds, of: topic]
+        let byteCount = configs[.localRetentionBytes, of: topic]
+        log.keepLocally(
+            milliseconds: Int64(milliseconds == -2 ? configs[.retentionMilliseconds, of: topic] : milliseconds),
+            byteCount: Int64(byteCount == -2 ? configs[.retentionBytes, of: topic] : byteCount))
     }
 
     /// The rules for a batch that arrives at `wall`.

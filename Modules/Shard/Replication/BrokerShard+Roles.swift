@@ -58,6 +58,7 @@ extension BrokerShard {
         // No request waits yet, but the high watermark is not known until the log is durable.
         markAwaited(partition)
         coordinate(partition)
+        tierWriter.follow(partition)
         lossReports.becomeDue()
     }
 
@@ -104,6 +105,7 @@ extension BrokerShard {
         usage?.endCounting(partition)
         if partition.topic == OffsetsTopic.name { groups.removeValue(forKey: partition.id.index)?.stop() }
         queues.stopLeading(partition)
+        tierWriter.forget(partition.id)
         lossLedgers.removeValue(forKey: partition.id)?.stop()
         if partition.topic == TransactionStateTopic.name {
             transactions.removeValue(forKey: partition.id.index)?.stop()

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import Primitives
+internal import StorageEngine
+internal import Tiering
+
+// MARK: In the tier
+
+extension TierLeader {
+    var isReviewDue: Bool {
+        guard isVerified, isOutlineCurrent, requestedStart == nil, !needsFirstManifest else { return true }
+        guard hasPieces else { return false }
+        return oldest.map { start(afterExpiring: [$0]) != nil } ?? true
+    }
+
+    /// A flush leaves a manifest even for a partition without records, so that a restore finds the topic.
+    private var needsFirstManifest: Bool {
+        pointer == nil && requests.contains(where: \.isFlush) && uploadStart >= partition.lastStableOffset
+    }
+
+    private func start(afterExpiring pieces: [PieceEntry]) -> Offset? {
+        guard let pointer else { return nil }
+        let byteCount = pointer.byteCount + partition.log.byteCount(from: pointer.end).lowerBound
+        return policy.start(afterExpiring: pieces, ofByteCount: byteCount, at: shard.wallClock)
+    }
+
+    func review() {
+        guard isVerified else { return verifyFolder { [self] in review() } }
+        withManifest { [self] manifest in
+            guard let page = manifest.pages.first else { return review(manifest, beginningWith: manifest.pieces) }
+            shard.manifests.pieces(of: page, in: folder, reply: then { [self] in review(manifest, beginningWith: $0) })
+        }
+    }
+
+    /// Retention takes at most one page in a turn.
+    private func review(_ manifest: Manifest, beginningWith pieces: [PieceEntry]) {
+        (oldest, isOutlineCurrent) = (pieces.first, true)
+        let start = max(manifest.start, start(afterExpiring: pieces) ?? .zero, requestedStart ?? .zero)
+        let isAdopted = pointer?.isAdopted == true
+        guard start > manifest.start || manifest.topic != outline || isAdopted || needsFirstManifest else {
+            return endTurn()
+        }
+        var draft = ManifestDraft(after: manifest)
+        // The producer ids of a restored topic may be those of another cluster.
+        if isAdopted { draft.manifest.producers = .empty }
+        // The first page is at hand, so its pieces need not be left to a sweep.
+        if start > manifest.start, let page = manifest.pages.first { draft.open(page, with: pieces) }
+        open(draft, at: start > manifest.start ? [start] : []) { [self] in
+            var draft = $0
+            draft.advanceStart(to: start)
+            commit(draft) { [unowned self] in oldest = nil }
+        }
+    }
+}
+
+// MARK: On the disk
+
+extension TierLeader {
+    /// How far retention may remove local segments.
+    var retentionBound: Offset {
+        // With uploads off and an empty tier, the log is all there is.
+        guard policy.copies || hasPieces || isBusy else { return partition.highWatermark }
+        guard isVerified, let pointer else { return partition.log.logStartOffset }
+        return min(pointer.end, partition.highWatermark)
+    }
+
+    /// Where the log must begin at the earliest, because retention or a client has deleted the records before.
+    var logStartMin: Offset { min(pointer?.start ?? .zero, partition.highWatermark) }
+
+    func freeDiskIfDue() {
+        let isBehind = partition.log.logStartOffset < logStartMin
+        guard isBehind || !partition.log.retention(at: shard.wallClock, below: retentionBound).isEmpty else { return }
+        shard.maintainSoon([partition.id])
+    }
+}

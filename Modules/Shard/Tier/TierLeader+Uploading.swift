@@ -1,0 +1,162 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import ObjectStorage
+internal import Primitives
+internal import StorageEngine
+internal import Tiering
+
+/// What one turn uploads.
+struct UploadPlan {
+    /// The turn stops earlier if its pieces are full.
+    let offsets: Range<Offset>
+    let pieceCount: Int
+    let pieceByteCount: Int
+    /// The memory that the pieces need at most, unless a single batch is larger than a piece.
+    let byteCount: Int
+}
+
+extension TierLeader {
+    /// The first offset that is neither in the tier nor deleted.
+    var uploadStart: Offset {
+        let end = pointer?.end ?? .zero
+        return hasPieces ? end : max(end, partition.log.logStartOffset)
+    }
+
+    /// The local bytes after the tier's end, or slightly more.
+    package var pendingByteCount: Int64 { partition.log.byteCount(from: uploadStart).upperBound }
+
+    /// Decides which records no longer wait for a piece to fill: those that have waited for the upload interval, and
+    /// those that local retention would remove.
+    func watchBacklog() {
+        let (start, stable, now) = (uploadStart, partition.lastStableOffset, shard.now)
+        guard start < stable, policy.copies else { return (waitingSince, uploadDueSince) = (nil, nil) }
+        let since = waitingSince ?? now
+        waitingSince = since
+        if since.advanced(byMilliseconds: policy.uploadIntervalMilliseconds) <= now {
+            (urgentEnd, waitingSince) = (max(urgentEnd, stable), nil)
+        } else if urgentEnd <= start {
+            urgentEnd = partition.log.retention(at: shard.wallClock, below: stable).newLogStart
+        }
+        uploadDueSince = plannedUpload(byteCountMax: 0) == nil ? nil : uploadDueSince ?? now
+    }
+
+    /// - Parameter byteCountMax: The memory that the turn may use. It gets one piece in any case.
+    func dueUpload(byteCountMax: Int = 0) -> UploadPlan? {
+        isVerified ? plannedUpload(byteCountMax: byteCountMax) : nil
+    }
+
+    private func plannedUpload(byteCountMax: Int) -> UploadPlan? {
+        let (start, stable, size) = (uploadStart, partition.lastStableOffset, policy.pieceByteCount)
+        guard start < stable else { return nil }
+        let backlog = max(1, pendingByteCount - partition.log.byteCount(from: stable).lowerBound)
+        let count = min(
+            policy.pieceCount(forBacklog: backlog, isUrgent: start < urgentEnd), max(1, byteCountMax / size))
+        guard count > 0 else { return nil }
+        return UploadPlan(
+            offsets: start..<stable, pieceCount: count, pieceByteCount: size, byteCount: min(Int(backlog), count * size)
+        )
+    }
+
+    func upload(_ plan: UploadPlan) {
+        let logStart = partition.log.logStartOffset
+        guard logStart <= plan.offsets.lowerBound else {
+            return endTurn(.gap(tierEnd: plan.offsets.lowerBound, logStart: logStart))
+        }
+        withManifest { [self] manifest in
+            let stored = then { [self] (pieces: [PieceEntry]) in append(pieces, to: manifest, as: plan) }
+            PieceUpload(plan, by: self, reply: stored).read()
+        }
+    }
+
+    private func append(_ pieces: [PieceEntry], to manifest: Manifest, as plan: UploadPlan) {
+        var draft = ManifestDraft(after: manifest)
+        // While uploads were off, retention may have moved the log's start past the end of an empty tier.
+        if manifest.isEmpty { draft.advanceStart(to: plan.offsets.lowerBound) }
+        draft.append(pieces, epochs: partition.log.epochStarts)
+        draft.manifest.producers = partition.log.producerSnapshot(before: draft.manifest.end)
+        let isComplete = draft.manifest.end == plan.offsets.upperBound
+        commit(draft) { [unowned self] in
+            waitingSince = nil
+            // A partition that stays behind is overdue, even though its uploads succeed.
+            if isComplete || plannedUpload(byteCountMax: 0) == nil { uploadDueSince = nil }
+        }
+    }
+}
+
+/// Reads the pieces of one turn from the log, and stores each while it reads the next.
+private final class PieceUpload {
+    private let plan: UploadPlan
+    private let leader: TierLeader
+    private let reply: (Result<[PieceEntry], TierFault>) -> Void
+    private var builder = PieceBuilder()
+    private var pieces: [PieceEntry] = []
+    /// The reading counts as one, and so does each PUT under way.
+    private var openCount = 1
+    private var fault: TierFault?
+
+    init(_ plan: UploadPlan, by leader: TierLeader, reply: @escaping (Result<[PieceEntry], TierFault>) -> Void) {
+        (self.plan, self.leader, self.reply) = (plan, leader, reply)
+    }
+
+    private var shard: BrokerShard { leader.shard }
+    private var next: Offset { (builder.offsets ?? pieces.last?.offsets)?.upperBound ?? plan.offsets.lowerBound }
+
+    func read() {
+        let (from, end) = (next, plan.offsets.upperBound)
+        let byteCountMax = min(plan.pieceByteCount, BrokerShard.coldByteCountMax)
+        shard.readChecked(leader.partition, from: from, byteCountMax: byteCountMax) { [self] result in
+            guard let read = value(of: result) else { return }
+            let hasRoom = builder.append(read.bytes, from: from, to: end, byteCountMax: plan.pieceByteCount)
+            guard hasRoom, from < next, next < end else { return finishPiece() }
+            self.read()
+        }
+    }
+
+    private func finishPiece() {
+        guard let offsets = builder.offsets else { return close(pieces.isEmpty ? .stale : nil) }
+        if pieces.isEmpty, leader.hasPieces, offsets.lowerBound != plan.offsets.lowerBound {
+            return close(.gap(tierEnd: plan.offsets.lowerBound, logStart: offsets.lowerBound))
+        }
+        let (partition, disk) = (leader.partition, shard.disk)
+        let lookUp = { () throws(ReadRefusal) in
+            try partition.withLog { log throws(ReadRefusal) in
+                try log.abortedTransactions(from: offsets.lowerBound, to: offsets.upperBound, on: disk)
+            }
+        }
+        shard.warming(lookUp) { [self] result in
+            guard let aborted = value(of: result) else { return }
+            let name = leader.newName(.piece, at: offsets.lowerBound)
+            let (entry, parts) = builder.finish(as: name, aborted: aborted, at: shard.wallClock)
+            pieces.append(entry)
+            put(parts, as: name)
+            if pieces.count < plan.pieceCount, next < plan.offsets.upperBound { read() } else { close(nil) }
+        }
+    }
+
+    private func put(_ parts: [SharedBytes], as name: ObjectName) {
+        openCount += 1
+        leader.store.put(leader.folder.path(of: name), parts) { [self] result in
+            if case .failure(let fault) = result { close(.store(fault)) } else { close(nil) }
+        }
+    }
+
+    /// Returns nil, and ends the reading, if it cannot or need not go on.
+    private func value<Value>(of result: Result<Value, ReadRefusal>) -> Value? {
+        switch result {
+        case .success(let value) where leader.isActive && fault == nil: return value
+        case .success: close(.notLeader)
+        case .failure(let refusal): close(.log(refusal))
+        }
+        return nil
+    }
+
+    private func close(_ cause: TierFault?) {
+        fault = fault ?? cause
+        openCount -= 1
+        guard openCount == 0 else { return }
+        guard let fault else { return reply(.success(pieces)) }
+        if !pieces.isEmpty { leader.garbage.suspectMore(at: shard.now) }
+        reply(.failure(fault))
+    }
+}

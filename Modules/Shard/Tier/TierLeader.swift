@@ -1,0 +1,215 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import Metadata
+internal import NodeRuntime
+internal import ObjectStorage
+package import Primitives
+internal import StorageEngine
+internal import Tiering
+
+/// The leader of one tiered partition in one epoch: the only writer of the partition's manifests.
+///
+/// It works in turns, which `TierWriter` gives out. A turn does one thing and makes at most one commit, and it lasts until
+/// the shard's metadata has that commit. Only one turn runs at a time. A turn that fails leaves nothing but garbage.
+/// - SeeAlso: docs/internals/tier.md
+package final class TierLeader {
+    /// The kinds of turns.
+    enum Work {
+        case upload
+        /// Checks the folder, moves the start, and keeps the topic's outline in the manifest current.
+        case review
+        case swap
+        case collect
+        case sweep
+    }
+
+    private static let pauseMillisecondsMin: Int64 = 100
+    private static let pauseMillisecondsMax: Int64 = 10_000
+
+    unowned let shard: BrokerShard
+    let partition: Partition
+    let folder: PartitionFolder
+    let epoch: LeaderEpoch
+    /// The one in the shard's metadata. Nil before the partition's first commit.
+    var pointer: TierPointer?
+    /// False once the leadership or the tier has ended. A turn under way then stops at its next step.
+    private(set) var isActive = true
+    /// Whether the partition is in the writer's line for uploads, and in that for other work.
+    var (awaitsUpload, awaitsChore) = (false, false)
+
+    /// `reservedByteCount` is nil once the turn has given its place back to the writer.
+    private var turn: (work: Work, reservedByteCount: Int?)?
+    private var lastWork = Work.review
+    /// The latest failure, until that work succeeds or is no longer due.
+    private var failure: (work: Work, fault: TierFault, pause: Int64, retryAt: Instant)?
+    var proposal: Proposal?
+    /// The highest sequence that a manifest of this leader has had, committed or not.
+    var lastSequence: Int64
+
+    /// Whether the store was seen to have the pointer's manifest and no later commit. Nothing is changed or deleted
+    /// otherwise, in the store or on the disk.
+    var isVerified = false
+    /// Whether the manifest is known to have the topic's present settings and partition count.
+    var isOutlineCurrent = false
+    /// The first piece of the tier, which tells when retention has work. Nil if there is none, or it is not known.
+    var oldest: PieceEntry?
+
+    /// The records below this offset do not wait for a piece to fill.
+    var urgentEnd = Offset.zero
+    /// Since when stable records after `urgentEnd` have waited.
+    var waitingSince: Instant?
+    /// Since when the partition has waited for an upload to succeed; nil if none is due.
+    package internal(set) var uploadDueSince: Instant?
+
+    var garbage: GarbageQueue
+    /// Present while a sweep is under way: the last path that it has listed, or the folder's prefix.
+    var sweepPosition: String?
+    /// The names that a rewrite has taken for its pieces.
+    var reserved: Set<ObjectName> = []
+    var requests: [Request] = []
+
+    init(of partition: Partition, in folder: PartitionFolder, at pointer: TierPointer?, on shard: BrokerShard) {
+        (self.shard, self.partition, self.folder, self.pointer) = (shard, partition, folder, pointer)
+        epoch = partition.leaderEpoch
+        lastSequence = pointer?.sequence ?? 0
+        garbage = GarbageQueue(graceMilliseconds: partition.settings.log.fileDeleteDelayMilliseconds, at: shard.now)
+    }
+
+    /// Why the partition's work has stopped; nil while it goes well.
+    package var fault: TierFault? { proposal?.refusal.map(TierFault.unconfirmed) ?? failure?.fault }
+
+    var policy: TierPolicy { partition.settings.tier ?? TierPolicy() }
+    var hasPieces: Bool { pointer.map { $0.start < $0.end } ?? false }
+    var isBusy: Bool { turn != nil }
+
+    /// Whether a turn may begin.
+    var isReady: Bool { isActive && !isBusy && failure.map { $0.retryAt <= shard.now } ?? true }
+
+    func stop() {
+        isActive = false
+        if proposal.take() != nil { turn = nil }
+        answerRequests { _ in .failure(.notLeader) }
+    }
+
+    /// Runs once in each `remote.log.manager.task.interval.ms`.
+    func tick() {
+        garbage.graceMilliseconds = partition.settings.log.fileDeleteDelayMilliseconds
+        failOverdueRequests()
+        resendProposal()
+        watchBacklog()
+        freeDiskIfDue()
+        shard.tierWriter.consider(self)
+        if isReady, !awaitsUpload, !awaitsChore { failure = nil }
+    }
+
+    /// Lets the next turn begin without the rest of the pause after a failure.
+    func retryNow() { failure?.retryAt = shard.now }
+
+    /// The most pressing work besides an upload.
+    func dueChore() -> Work? {
+        if isReviewDue { return .review }
+        if pendingSwap != nil { return .swap }
+        // Garbage and uploads take turns, since there may be no end of either.
+        if awaitsUpload, lastWork == .collect || lastWork == .sweep, !shard.tierWriter.isThrottled { return nil }
+        if garbage.hasDue(at: shard.now) { return .collect }
+        return !garbage.isCrowded && (sweepPosition != nil || garbage.isSweepDue(at: shard.now)) ? .sweep : nil
+    }
+}
+
+// MARK: Turns
+
+extension TierLeader {
+    func begin(_ chore: Work) {
+        turn = (chore, 0)
+        switch chore {
+        case .review: review()
+        case .swap: swapPieces()
+        case .collect: collectGarbage()
+        case .sweep: sweep()
+        case .upload: preconditionFailure("an upload needs a plan")
+        }
+    }
+
+    func begin(_ plan: UploadPlan) {
+        turn = (.upload, plan.byteCount)
+        upload(plan)
+    }
+
+    /// Makes a callback that goes on with `body`, or ends the turn if the step has failed or the leadership has ended.
+    func then<Value>(_ body: @escaping (Value) -> Void) -> (Result<Value, TierFault>) -> Void {
+        { [self] result in
+            guard isActive else { return endTurn(.notLeader) }
+            switch result {
+            case .success(let value): body(value)
+            case .failure(let fault): endTurn(fault)
+            }
+        }
+    }
+
+    /// Gives the turn's place and memory back to the writer.
+    func release(after fault: TierFault? = nil) {
+        guard let byteCount = turn?.reservedByteCount.take() else { return }
+        shard.tierWriter.release(byteCount: byteCount, after: fault)
+    }
+
+    func endTurn(_ fault: TierFault? = nil) {
+        release(after: fault)
+        guard let work = turn.take()?.work, isActive else { return }
+        lastWork = work
+        if let fault { fail(work, with: fault) } else if failure?.work == work { failure = nil }
+        answerFulfilledRequests()
+        freeDiskIfDue()
+        shard.tierWriter.consider(self)
+    }
+
+    private func fail(_ work: Work, with fault: TierFault) {
+        let isNew = failure?.fault != fault
+        let pause = min(failure.map { $0.pause * 2 } ?? Self.pauseMillisecondsMin, Self.pauseMillisecondsMax)
+        failure = (work, fault, pause, shard.now.advanced(byMilliseconds: pause))
+        if work == .review { isOutlineCurrent = false }
+        switch fault {
+        case .missing, .overtaken: isVerified = false
+        default: break
+        }
+        // A gap stops uploads only, and moving the start is what closes it.
+        if fault.isLasting { answerRequests { work != .upload || $0.isFlush ? .failure(fault) : nil } }
+        if isNew { report(fault) }
+    }
+
+    private func report(_ fault: TierFault) {
+        switch fault {
+        case .noStore, .missing, .unreadable, .overtaken, .gap:
+            shard.logger.error("the tier of \(partition.folder) has stopped: \(fault)", limitedBy: "tier has stopped")
+        // The store's port and the log report their own faults.
+        case .store, .log, .unconfirmed, .copyIsDisabled, .stale, .notLeader, .timedOut: break
+        }
+    }
+}
+
+// MARK: The store
+
+extension TierLeader {
+    /// A turn gets this far only after a listing, which has found that there is a store.
+    var store: ShardStore {
+        guard let store = shard.store else { preconditionFailure("\(partition.folder) is verified without a store") }
+        return store
+    }
+
+    func newName(_ kind: ObjectName.Kind, at offset: Offset) -> ObjectName {
+        let sequence = (pointer?.sequence ?? 0) + 1
+        return ObjectName(kind, epoch: epoch, sequence: sequence, offset: offset, nonce: shard.entropy.next())
+    }
+
+    /// Replies with the first fault once all requests have ended, so that none outlives its turn.
+    func gather<Item>(
+        _ items: [Item], _ request: (Item, @escaping (Result<Void, ObjectStoreFault>) -> Void) -> Void,
+        reply: @escaping (Result<Void, TierFault>) -> Void
+    ) {
+        guard !items.isEmpty else { return reply(.success(())) }
+        let gathered = Gathering<Result<Void, ObjectStoreFault>>(count: items.count) { results in
+            for case .failure(let fault) in results { return reply(.failure(.store(fault))) }
+            reply(.success(()))
+        }
+        for (place, item) in items.enumerated() { request(item) { gathered.set($0, at: place) } }
+    }
+}
