@@ -139,7 +139,7 @@ let modules: [Target] = [
     module("HTTPRouting", .off, ["Transport", "HTTPTypes", "Hummingbird", "Logging", "NIOCore", "NIOHTTP1"]),
     module("HTTPCalls", .off, ["COpenSSL", "CCurl", "Primitives", "Text", "Transport"]),
     module("TokenCheck", .off, ["Primitives", "Text", "Cryptography", "Certificates", "ClusterSecurity"]),
-    module("ObjectStorage", .off, ["Primitives", "Text", "Cryptography", "Transport", "HTTPCalls"]),
+    module("ObjectStorage", .off, ["Primitives", "Text", "Cryptography", "Transport", "HTTPCalls", "DequeModule"]),
     module("Markdown", .on, ["CMarkdown"]),
     module("Telemetry", .off, ["Primitives", "Text", "Logging"]),
 
@@ -200,8 +200,8 @@ let modules: [Target] = [
         "BrokerNode", .off,
         [
             "Primitives", "Cryptography", "WireProtocol", "AdminProtocol", "StorageEngine", "ClusterSecurity",
-            "Settings", "Metadata", "ClusterControl", "Transport", "Telemetry", "NodeRuntime", "ControllerNode",
-            "Shard", "KafkaFrontEnd", "AdminFrontEnd",
+            "Settings", "Metadata", "ClusterControl", "Transport", "HTTPCalls", "ObjectStorage", "Telemetry",
+            "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
         ]),
 
     // The schema registry's REST API.

@@ -28,6 +28,7 @@ struct NodeStart: Sendable {
     private let settings: BrokerSettings
     private let limits: BrokerLimits
     private let group: ShardLoopGroup
+    private let shards: ShardSet
     private let log: EventLog
 
     /// Locks the data folder, reads its identity and replays its journals. A new folder of a broker in a cluster takes
@@ -36,6 +37,8 @@ struct NodeStart: Sendable {
         self.settings = settings
         self.group = group
         self.log = log
+        shards = ShardSet(loops: group.loops)
+        let store = try StoreSetup(settings: settings, dataDirectory: dataDirectory).store(for: shards)
         var entropy = Entropy.fromSystem()
         let disk = try Self.disk(dataDirectory, settings)
         diskMechanism = disk.choice.description
@@ -69,7 +72,7 @@ struct NodeStart: Sendable {
             rack: settings[.rack], shardCount: group.loops.count, dataDirectory: dataDirectory,
             hasAdvertisedListeners: settings[.advertisedListeners] != nil, settings: settings,
             startedAt: group.loops[0].wallClock, stoppedInOrder: previousEpoch != nil,
-            descriptorCountMax: DescriptorLimit.current)
+            descriptorCountMax: DescriptorLimit.current, store: store)
         limits = BrokerLimits(settings)
     }
 
@@ -93,7 +96,6 @@ struct NodeStart: Sendable {
 
     /// Creates one shard for each loop. Each has its own `Disk` for the same data folder.
     func makeShards() async throws -> ShardSet {
-        let shards = ShardSet(loops: group.loops)
         var entropy = Entropy.fromSystem()
         for _ in group.loops {
             let disk = try Self.disk(identity.dataDirectory, settings)
@@ -232,7 +234,8 @@ struct NodeStart: Sendable {
         }
         let registration = RegisterBroker(
             id: identity.id, incarnation: identity.incarnation, listeners: advertised, rack: identity.rack,
-            cluster: folder.clusterID, directory: folder.directory, previousEpoch: previousEpoch)
+            cluster: folder.clusterID, directory: folder.directory, previousEpoch: previousEpoch,
+            store: identity.store?.location)
         try await shards.run(on: BrokerShard.controllerShard) { shard in
             shard.duties?.membership = Membership(shard: shard, registration: registration)
         }

@@ -13,6 +13,7 @@ public enum StartFailure: Error, CustomStringConvertible {
     case registrationRefused(String)
     case listener(ListenerFault)
     case invalidListeners(String)
+    case invalidStore(String)
     case tls(listener: String, TLSFault)
 
     public var description: String {
@@ -26,6 +27,7 @@ public enum StartFailure: Error, CustomStringConvertible {
         case .registrationRefused(let reason): "the broker could not be registered: \(reason)"
         case .listener(let fault): fault.description
         case .invalidListeners(let reason): "listeners: \(reason)"
+        case .invalidStore(let reason): reason
         case .tls(let listener, let fault): "TLS of listener \(listener): \(fault)"
         }
     }

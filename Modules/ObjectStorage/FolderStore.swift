@@ -11,7 +11,8 @@ public struct FolderStore: ObjectStore {
 
     private let root: String
     /// The calls block, so they stay off the threads of Swift's tasks. Reads do not wait for a write's sync.
-    private let reads = DispatchQueue(label: "store-reads"), writes = DispatchQueue(label: "store-writes")
+    private let reads = DispatchQueue(label: "store-reads", attributes: .concurrent)
+    private let writes = DispatchQueue(label: "store-writes")
 
     /// The folder is made with the first object.
     public init(at root: String) { self.root = root }
@@ -25,7 +26,8 @@ public struct FolderStore: ObjectStore {
                 try Self.check(unsafe rename(path + Self.unfinished, path), "renamed", path)
             } catch {
                 unsafe unlink(path + Self.unfinished)
-                throw error
+                // Another broker may have removed the empty folder meanwhile.
+                throw error.kind == .missing ? ObjectStoreFault(.away, error.reason) : error
             }
             try Self.synchronize(folder: Self.parent(of: path))
         }
@@ -75,7 +77,7 @@ public struct FolderStore: ObjectStore {
     ) throws(ObjectStoreFault) {
         for name in try Self.entries(of: "\(root)/\(folder)").map({ folder + $0 }) {
             guard found.count < StoredObject.pageCount else { return }
-            let follows = last.utf8.lexicographicallyPrecedes(name.utf8)
+            let follows = Self.precedes(last, name)
             var status = stat()
             if name.hasSuffix("/") {
                 guard name.hasPrefix(prefix) || prefix.hasPrefix(name), follows || last.hasPrefix(name) else {
@@ -110,11 +112,16 @@ extension FolderStore {
         while let entry = unsafe readdir(folder) {
             let name = unsafe withUnsafePointer(to: &entry.pointee.d_name.0) { unsafe String(cString: $0) }
             var status = stat()
-            guard name != ".", name != "..", unsafe lstat(path + name, &status) == 0 else { continue }
-            names.append(status.st_mode & S_IFMT == S_IFDIR ? name + "/" : name)
+            guard name != ".", name != ".." else { continue }
+            let type = Int(unsafe entry.pointee.d_type)
+            // Some file systems do not give the type with the name.
+            if type == DT_UNKNOWN { unsafe lstat(path + name, &status) }
+            names.append(type == DT_DIR || status.st_mode & S_IFMT == S_IFDIR ? name + "/" : name)
         }
-        return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+        return names.sorted(by: precedes)
     }
+
+    private static func precedes(_ name: String, _ other: String) -> Bool { unsafe strcmp(name, other) < 0 }
 
     private static func read(_ range: Range<Int>, of file: Int32, at path: String) throws(ObjectStoreFault)
         -> SharedBytes

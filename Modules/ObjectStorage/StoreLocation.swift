@@ -3,7 +3,7 @@
 internal import Transport
 
 /// The value of `myelin.store.url`.
-public enum StoreLocation: Hashable, Sendable {
+public enum StoreLocation: Hashable, Sendable, CustomStringConvertible {
     case folder(String)
     /// The prefix is empty or ends with `/`.
     case bucket(String, prefix: String)
@@ -24,6 +24,14 @@ public enum StoreLocation: Hashable, Sendable {
             else { return nil }
             self = .bucket(String(bucket), prefix: parts.dropFirst().map { "\($0)/" }.joined())
         default: return nil
+        }
+    }
+
+    /// The URL, in the same spelling however it was typed.
+    public var description: String {
+        switch self {
+        case .folder(let path): "file://\(path)"
+        case .bucket(let bucket, let prefix): "s3://" + "\(bucket)/\(prefix)".dropLast()
         }
     }
 }

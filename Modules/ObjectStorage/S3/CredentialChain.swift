@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Foundation
+package import Foundation
 public import HTTPCalls
 internal import Primitives
 internal import Text
@@ -9,6 +9,8 @@ internal import Transport
 public struct S3Credentials: Hashable, Sendable, CustomStringConvertible {
     package let keyID, secretKey: String
     package let sessionToken: String?
+    /// Nil if the source does not say.
+    var expiry: Date?
 
     package init?(keyID: String?, secretKey: String?, sessionToken: String? = nil) {
         guard let keyID, let secretKey else { return nil }
@@ -21,48 +23,57 @@ public struct S3Credentials: Hashable, Sendable, CustomStringConvertible {
 
 /// Finds credentials where Amazon's tools do, in their order, and finds them again before they can expire.
 public actor CredentialChain {
-    /// Temporary credentials are handed out with at least five minutes left.
-    private static let renewal = Duration.seconds(120)
-    /// A store that keeps refusing must not cause a look-up for each request.
-    private static let pause = Duration.seconds(5)
+    /// How long before their expiry credentials are replaced. Services hand out new ones by then.
+    private static let marginSeconds: TimeInterval = 240
+    /// How often credentials without an expiry are read again, since their file may have changed.
+    private static let rereadSeconds: TimeInterval = 120
+    /// A store or a service that keeps refusing must not cause a look-up for each request.
+    private static let pauseSeconds: TimeInterval = 5
 
     private let variables: [String: String]
     private let region: String
     private let instanceMetadata: HTTPLocation?
     private let client: HTTPClient
+    /// What the last successful look-up has found.
+    private var known: S3Credentials?
+    /// The latest look-up, which all callers share.
     private var lookUp: Task<Result<S3Credentials, ObjectStoreFault>, Never>?
-    private var lookedUpAt = ContinuousClock.now
-    private var isDoubted = false
+    private var lookedUpAt = Date.distantPast
+    private var nextLookUp = Date.distantPast
 
     /// - Parameter variables: The process's environment.
     /// - Parameter instanceMetadata: The service to ask last; nil asks none.
     public init(variables: [String: String], region: String, instanceMetadata: HTTPLocation?, client: HTTPClient) {
-        self.variables = variables.filter { !$0.value.isEmpty }
+        // A secret that was made from a file often ends with a line break.
+        self.variables = variables.mapValues { $0.trimmingCharacters(in: .whitespacesAndNewlines) }
+            .filter { !$0.value.isEmpty }
         (self.region, self.instanceMetadata, self.client) = (region, instanceMetadata, client)
     }
 
-    package func current() async throws(ObjectStoreFault) -> S3Credentials {
-        if lookUp == nil || lookedUpAt + (isDoubted ? Self.pause : Self.renewal) < .now {
-            let previous = lookUp
-            (lookedUpAt, isDoubted) = (.now, false)
-            lookUp = Task { await renew(after: await previous?.value) }
+    /// If a look-up fails, the previous credentials serve until they expire.
+    package func current(at now: Date = .now) async throws(ObjectStoreFault) -> S3Credentials {
+        if nextLookUp <= now {
+            (lookedUpAt, nextLookUp) = (now, .distantFuture)
+            lookUp = Task { await renew(at: now) }
         }
-        guard let lookUp else { preconditionFailure("no look-up has begun") }
-        return try await lookUp.value.get()
+        guard let result = await lookUp?.value else { preconditionFailure("no look-up has begun") }
+        if let known, now < known.expiry ?? .distantFuture { return known }
+        return try result.get()
     }
 
     /// The store has refused a request, perhaps because the credentials were replaced.
-    func doubt() { isDoubted = true }
+    package func doubt() {
+        if nextLookUp != .distantFuture { nextLookUp = min(nextLookUp, lookedUpAt + Self.pauseSeconds) }
+    }
 
-    /// A failure keeps the previous credentials, which may hold for another hour.
-    private func renew(
-        after previous: Result<S3Credentials, ObjectStoreFault>?
-    ) async -> Result<S3Credentials, ObjectStoreFault> {
+    private func renew(at now: Date) async -> Result<S3Credentials, ObjectStoreFault> {
         do {
-            return .success(try await find())
+            let found = try await find()
+            let due = found.expiry.map { $0 - Self.marginSeconds } ?? now + Self.rereadSeconds
+            (known, nextLookUp) = (found, max(due, now + Self.pauseSeconds))
+            return .success(found)
         } catch {
-            isDoubted = true
-            if case .success(let credentials) = previous { return .success(credentials) }
+            nextLookUp = now + Self.pauseSeconds
             return .failure(error)
         }
     }
@@ -104,7 +115,7 @@ public actor CredentialChain {
     private static func entries(of profile: String, in text: String) -> [String: String] {
         let lines = text.split(separator: "\n").drop { $0 != "[\(profile)]" }.dropFirst().prefix { !$0.hasPrefix("[") }
         let pairs = lines.map { $0.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) } }
-        return Dictionary(pairs.filter { $0.count == 2 }.map { ($0[0].lowercased(), $0[1]) }) { $1 }
+        return Dictionary(pairs.filter { $0.count == 2 && !$0[1].isEmpty }.map { ($0[0].lowercased(), $0[1]) }) { $1 }
     }
 
     // MARK: Services
@@ -137,7 +148,9 @@ public actor CredentialChain {
     ) throws(ObjectStoreFault) -> S3Credentials {
         let found = S3Credentials(
             keyID: value("AccessKeyId"), secretKey: value("SecretAccessKey"), sessionToken: value(tokenName))
-        guard let found else { throw ObjectStoreFault(.refused, "\(service) gave no credentials") }
+        guard var found else { throw ObjectStoreFault(.refused, "\(service) gave no credentials") }
+        // In UTC. A fraction of a second may follow the seconds.
+        found.expiry = value("Expiration").flatMap { try? Date($0.prefix(19) + "Z", strategy: .iso8601) }
         return found
     }
 
@@ -145,8 +158,11 @@ public actor CredentialChain {
         _ method: String, _ url: String, _ headers: [String: String], body: String = ""
     ) async throws(ObjectStoreFault) -> [UInt8] {
         guard let location = HTTPLocation(url) else { throw ObjectStoreFault(.refused, "'\(url)' is not a valid URL") }
-        let (request, response): (String, HTTPResponse)
-        request = "\(method) \(url)"
+        let request = "\(method) \(url)"
+        var client = client
+        // A client with a rule uses no proxy, which would ask the service of its own machine.
+        if location.server == instanceMetadata?.server { client.allows = { _ in true } }
+        let response: HTTPResponse
         do {
             response = try await client.send(method, location, headers: headers, body: Array(body.utf8))
         } catch {

@@ -28,10 +28,16 @@ public actor S3Store: ObjectStore {
     ) {
         // Amazon's certificate does not cover a bucket with a dot in its name.
         let isInHost = endpoint == nil && !bucket.contains(".")
-        host = endpoint.map { "\($0.server)" } ?? "\(isInHost ? "\(bucket)." : "")s3.\(Self.domain(of: region))"
+        host = endpoint.map(Self.host) ?? "\(isInHost ? "\(bucket)." : "")s3.\(Self.domain(of: region))"
         origin = "\(endpoint?.usesTLS == false ? "http" : "https")://\(host)"
         bucketPath = isInHost ? "" : "/\(bucket)"
         (self.prefix, self.region, self.credentials, self.client) = (prefix, region, credentials, client)
+    }
+
+    /// Without the scheme's default port, which proxies remove from the header that is signed.
+    private static func host(of endpoint: HTTPLocation) -> String {
+        let isDefault = endpoint.server.port == (endpoint.usesTLS ? 443 : 80)
+        return String("\(endpoint.server)".dropLast(isDefault ? ":\(endpoint.server.port)".count : 0))
     }
 
     static func domain(of region: String) -> String { "\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")" }
@@ -89,20 +95,16 @@ public actor S3Store: ObjectStore {
         if answer.code != "NoSuchKey" { try answer.require([200, 204]) }
     }
 
-    /// Finds none where the credentials may not read the bucket's settings.
     public nonisolated func hazards() async throws(ObjectStoreFault) -> [String] {
-        let versioning = try await send("GET", nil, query: ["versioning": ""]).document
-        let lifecycle = try await send("GET", nil, query: ["lifecycle": ""]).document
-        let rules = lifecycle.all("Rule").filter { rule in
-            let ruled = rule["Prefix"] ?? ""
-            let expires = rule.all("Expiration").contains { $0["Days"] != nil || $0["Date"] != nil }
-            return rule["Status"] == "Enabled" && (ruled.hasPrefix(prefix) || prefix.hasPrefix(ruled))
-                && (expires || ["GLACIER", "DEEP_ARCHIVE"].contains(rule["StorageClass"]))
-        }
-        return (versioning["Status"] == "Enabled" ? ["the bucket keeps versions, so deleted records stay in it"] : [])
-            + rules.map {
-                "the bucket's lifecycle rule '\($0["ID"] ?? "")' can take away objects that are still needed"
-            }
+        let (versioning, lifecycle) = (try await setting("versioning"), try await setting("lifecycle"))
+        return BucketSettings(versioning: versioning, lifecycle: lifecycle).hazards(below: prefix)
+    }
+
+    private nonisolated func setting(_ name: String) async throws(ObjectStoreFault) -> [UInt8] {
+        let answer = try await send("GET", nil, query: [name: ""])
+        // The bucket has no such setting, or the server does not know it.
+        if answer.code != "NoSuchLifecycleConfiguration" { try answer.require([200, 501]) }
+        return answer.body.array
     }
 
     private func checkedChecksum() async throws(ObjectStoreFault) -> UploadChecksum {

@@ -1,29 +1,39 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Finds elements in the answers of S3 and STS. Those that Myelin reads have no attributes and do not nest in themselves.
-package struct XMLElements {
+internal import Glibc
+
+/// Finds elements in the answers of S3 and STS. Those that Myelin reads have no attributes and do not nest in
+/// themselves.
+struct XMLElements {
     private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'"]
 
-    private let bytes: ArraySlice<UInt8>
+    private let xml: String
 
-    package init(_ bytes: [UInt8]) { self.bytes = bytes[...] }
-    private init(_ bytes: ArraySlice<UInt8>) { self.bytes = bytes }
+    init(_ bytes: [UInt8]) { xml = String(decoding: bytes, as: UTF8.self) }
+    private init(xml: String) { self.xml = xml }
 
-    package func all(_ name: String) -> [XMLElements] {
-        let (opening, closing) = (Array("<\(name)>".utf8), Array("</\(name)>".utf8))
-        var (found, rest) = ([XMLElements](), bytes)
-        while let start = rest.firstRange(of: opening)?.upperBound, let end = rest[start...].firstRange(of: closing) {
-            found.append(XMLElements(rest[start..<end.lowerBound]))
-            rest = rest[end.upperBound...]
+    /// Searches with the C library, because this module is not optimized and a page of a list is long.
+    func all(_ name: String) -> [XMLElements] {
+        let (opening, closing) = ("<\(name)>", "</\(name)>")
+        return unsafe xml.withCString { text in
+            var found: [XMLElements] = []
+            var rest = unsafe text
+            while let tag = unsafe strstr(rest, opening), let end = unsafe strstr(tag, closing) {
+                let start = unsafe tag + opening.utf8.count
+                let content = unsafe UnsafeRawBufferPointer(start: start, count: end - start)
+                found.append(XMLElements(xml: unsafe String(decoding: content, as: UTF8.self)))
+                unsafe rest = UnsafePointer(end)
+            }
+            return found
         }
-        return found
     }
 
     /// The text of the first element of this name.
-    package subscript(name: String) -> String? {
-        guard let element = all(name).first else { return nil }
-        let parts = String(decoding: element.bytes, as: UTF8.self).split(
-            separator: "&", omittingEmptySubsequences: false)
+    subscript(name: String) -> String? { all(name).first?.text }
+
+    var text: String {
+        guard unsafe strstr(xml, "&") != nil else { return xml }
+        let parts = xml.split(separator: "&", omittingEmptySubsequences: false)
         return parts.dropFirst().reduce(String(parts[0])) { text, part in
             let name = part.prefix { $0 != ";" }
             let code = name.hasPrefix("#x") ? UInt32(name.dropFirst(2), radix: 16) : UInt32(name.dropFirst())
