@@ -52,7 +52,7 @@ extension TierLeader {
     func commit(_ draft: ManifestDraft, confirmed: @escaping () -> Void) {
         var draft = draft
         (draft.manifest.topic, draft.manifest.writtenAt) = (outline, shard.wallClock)
-        let pages = draft.seal { newName(.page, at: $0) }
+        let pages = draft.seal(pieceCountMax: shard.tierWriter.pagePieceCountMax) { newName(.page, at: $0) }
         lastSequence += 1
         let name = ObjectName.manifest(epoch: epoch, sequence: lastSequence)
         let bytes = draft.manifest.encoded(as: name)

@@ -21,6 +21,10 @@ extension TierLeader {
             if let ahead = listed.first(where: { $0.name.isAhead(ofSequence: sequence, epoch: epoch) }) {
                 return endTurn(.overtaken(ahead.path))
             }
+            // Epochs repeat after a backup of the metadata is restored, and a name must not.
+            for object in listed where object.name.kind == .manifest && object.name.epoch == epoch {
+                lastSequence = max(lastSequence, object.name.sequence)
+            }
             let hasManifest = hasManifest || listed.contains { $0.isWhole && $0.name == pointer?.manifestName }
             if let last { return verifyFolder(after: last, hasManifest: hasManifest, body) }
             if let pointer, !hasManifest {
@@ -66,14 +70,11 @@ extension TierLeader {
             garbage.beginSweep(at: shard.now)
             sweepPosition = folder.prefix
         }
-        // What a sweep finds is deleted later, when a commit of this leader may have hidden that the folder was ahead.
-        verifyFolder { [self] in
-            list(after: sweepPosition) { [self] listed, last in
-                withManifest { [self] manifest in
-                    let committed = pointer.map { ($0.manifestName, manifest) }
-                    let spared = reserved.union(pendingSwap?.pieces.map(\.name) ?? [])
-                    finish(Sweep(of: listed, committed: committed, epoch: epoch, reserved: spared), upTo: last)
-                }
+        list(after: sweepPosition) { [self] listed, last in
+            withManifest { [self] manifest in
+                let committed = pointer.map { ($0.manifestName, manifest) }
+                let spared = reserved.union(pendingSwap?.pieces.map(\.name) ?? [])
+                finish(Sweep(of: listed, committed: committed, epoch: epoch, reserved: spared), upTo: last)
             }
         }
     }

@@ -23,6 +23,9 @@ package final class TierWriter {
     /// How many partitions are looked at in one turn of the loop.
     private static let visitCountMax = 256
 
+    /// The simulator lowers this, so that its short runs have pages.
+    package var pagePieceCountMax = ManifestPage.pieceCountMax
+
     private unowned let shard: BrokerShard
     private var leaders: [PartitionID: TierLeader] = [:]
     /// Uploads wait apart, so that a lack of memory or the rate limit delays nothing else.
