@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Primitives
-internal import RecordBatch
+package import Primitives
+package import RecordBatch
 
 /// Decides which records a compaction pass keeps, batch by batch in log order, by Kafka's rules (KIP-98, KIP-534).
-struct BatchRetention: Sendable {
+package struct BatchRetention: Sendable {
     /// The latest offset of each key among the records that the pass has mapped.
     let map: OffsetMap
     /// The last offset that the map covers. Later records are always kept.
@@ -12,10 +12,13 @@ struct BatchRetention: Sendable {
     /// When the pass began.
     let now: Timestamp
     let deleteRetentionMilliseconds: Int64
-    let producers: [ProducerID: LastOfProducer]
-    var transactions: CleanedTransactions
+    /// The producers whose state a log must be able to rebuild from its batches.
+    var producers: [ProducerID: LastOfProducer] = [:]
+    var transactions = CleanedTransactions(aborted: [], from: .zero)
+    /// Tombstones and markers get a delete horizon only below this offset.
+    package var horizonEnd = Offset(.max)
 
-    enum Verdict {
+    package enum Verdict {
         /// Keep the batch unchanged.
         case keep
         case replace(Batch)
@@ -23,8 +26,11 @@ struct BatchRetention: Sendable {
         case drop
     }
 
+    /// - Parameter aborted: All aborted transactions that overlap the batches up to the next call.
+    package mutating func expect(_ aborted: [AbortedTransaction]) { transactions.expect(aborted) }
+
     /// - Throws: `.unreadable` if a batch has a valid checksum but its records cannot be parsed.
-    mutating func verdict(
+    package mutating func verdict(
         on batch: Batch, with codecs: CompactionCodecs, counting counts: inout CompactionCounts
     ) throws(CompactionFault) -> Verdict {
         let header = batch.header
@@ -57,6 +63,7 @@ struct BatchRetention: Sendable {
     }
 
     private func withHorizon(_ batch: Batch, with codecs: CompactionCodecs) throws(RecordsError) -> Verdict {
+        guard batch.header.lastOffset < horizonEnd else { return .keep }
         var rewriter = BatchRewriter(batch.header, deleteHorizon: newHorizon)
         var records = try StoredRecords(batch, using: codecs.decompressor)
         while let record = try records.next() {
@@ -82,8 +89,8 @@ struct BatchRetention: Sendable {
         guard !kept.isEmpty else { return emptiedOrDropped(batch) }
         // The horizon applies to every tombstone in the batch. Set it only when the whole batch is mapped, so that no
         // tombstone expires before a pass has removed the records that it deletes.
-        let isMapped = header.lastOffset <= lastMapped
-        let horizon = hasTombstone && isMapped && header.deleteHorizon == nil ? newHorizon : nil
+        let mayExpire = header.lastOffset <= lastMapped && header.lastOffset < horizonEnd
+        let horizon = hasTombstone && mayExpire && header.deleteHorizon == nil ? newHorizon : nil
         guard kept.count < Int(header.recordCount) || horizon != nil else { return .keep }
         if let rewritten = Self.rewrite(header, kept, horizon, codecs) { return .replace(rewritten) }
         // A timestamp's distance from the horizon overflows, so no horizon is set and the tombstone is kept forever.
@@ -126,8 +133,10 @@ struct BatchRetention: Sendable {
 }
 
 /// Contexts that a pass reuses from batch to batch; used by one thread at a time.
-struct CompactionCodecs: @unchecked Sendable {
+package struct CompactionCodecs: @unchecked Sendable {
     // Proof of @unchecked: a pass moves between threads as a whole value, and only one thread steps it at a time.
     let decompressor = Decompressor(limits: .stored)
     let compressor = Compressor()
+
+    package init() {}
 }

@@ -29,7 +29,7 @@ struct SegmentWriter: Sendable {
     private var file: FileID?
     private var pieces: [SharedBytes] = []
     private var pieceByteCount: Int64 = 0
-    private var gap: (offsets: Range<Offset>, epoch: LeaderEpoch)?
+    private var gap = FillerRun()
     /// Whether the output is identical to its single source segment.
     private(set) var isCopy: Bool
 
@@ -56,20 +56,12 @@ struct SegmentWriter: Sendable {
     /// Omits a batch. A filler that covers its offsets is written before the next batch that is kept.
     mutating func drop(_ header: BatchHeader, on disk: any Disk) throws(CompactionFault) {
         // A single filler between kept batches is written out unchanged.
-        isCopy = isCopy && header.isFiller && gap == nil
-        let (end, epoch) = (header.nextOffset, header.partitionLeaderEpoch)
-        if let open = gap, open.epoch == epoch, end.distance(from: open.offsets.lowerBound) <= Int64(Int32.max) {
-            gap = (open.offsets.lowerBound..<end, epoch)
-        } else {
-            try endGap(on: disk)
-            gap = (header.baseOffset..<end, epoch)
-        }
+        isCopy = isCopy && header.isFiller && gap.isEmpty
+        if let filler = gap.add(header) { try add(filler, on: disk) }
     }
 
     private mutating func endGap(on disk: any Disk) throws(CompactionFault) {
-        guard let open = gap else { return }
-        gap = nil
-        try add(.filler(open.offsets, leaderEpoch: open.epoch), on: disk)
+        if let filler = gap.take() { try add(filler, on: disk) }
     }
 
     private mutating func add(_ batch: Batch, on disk: any Disk) throws(CompactionFault) {

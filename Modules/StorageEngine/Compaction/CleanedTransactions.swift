@@ -10,7 +10,7 @@ internal import RecordBatch
 /// end of the pass.
 struct CleanedTransactions: Sendable {
     /// The aborted transactions, ordered by first offset. The pass has reached the first `begunCount` of them.
-    private let aborted: [AbortedTransaction]
+    private var aborted: [AbortedTransaction]
     private var begunCount = 0
     /// Aborted transactions that have begun but whose marker is still ahead, and whether one of their batches was seen.
     private var ongoingAborted: [ProducerID: (transaction: AbortedTransaction, hasBatch: Bool)] = [:]
@@ -23,6 +23,13 @@ struct CleanedTransactions: Sendable {
     init(aborted: [AbortedTransaction], from start: Offset) {
         self.aborted = aborted.filter { $0.lastOffset >= start }
             .sorted { ($0.firstOffset, $0.lastOffset) < ($1.firstOffset, $1.lastOffset) }
+    }
+
+    /// Goes on with another list of aborted transactions, which has all that overlap the following batches.
+    mutating func expect(_ aborted: [AbortedTransaction]) {
+        let committed = ongoingCommitted
+        self = CleanedTransactions(aborted: aborted, from: .zero)
+        ongoingCommitted = committed
     }
 
     /// Records a data batch and returns whether its transaction was aborted.

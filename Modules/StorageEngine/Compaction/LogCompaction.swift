@@ -30,15 +30,14 @@ public struct LogCompaction: Sendable {
     private let sources: [CompactionSource]
     private let firstDirty: Offset
     private let limits: CompactionLimits
-    private let secret: KeyHash.Secret
+    private let secret: (UInt64, UInt64)
     /// Exists from the first step until mapping ends. It is large, so it is allocated off the shard's thread.
-    private var map: OffsetMap?
+    private var mapping: KeyMapping?
     private var retention: BatchRetention?
     private let now: Timestamp
     private let producers: [ProducerID: LastOfProducer]
     private let aborted: [AbortedTransaction]
     private let codecs = CompactionCodecs()
-    private var transactions: CleanedTransactions
     private var sourceNumber = 0
     private var reader: SegmentReader?
     private var groups: [[CompactionSource]] = []
@@ -49,7 +48,7 @@ public struct LogCompaction: Sendable {
 
     init(
         _ log: PartitionLog, _ status: CompactionStatus, sources: [CompactionSource], aborted: [AbortedTransaction],
-        limits: CompactionLimits, secret: KeyHash.Secret, at now: Timestamp
+        limits: CompactionLimits, secret: (UInt64, UInt64), at now: Timestamp
     ) {
         folder = log.folder
         configuration = log.configuration
@@ -60,7 +59,6 @@ public struct LogCompaction: Sendable {
         firstDirty = status.firstDirty
         end = status.end
         producers = log.producers.lastOfEach
-        transactions = CleanedTransactions(aborted: aborted, from: status.firstDirty)
         self.limits = limits
         self.secret = secret
         sourceNumber = sources.firstIndex { $0.nextOffset > status.firstDirty } ?? sources.count
@@ -111,52 +109,27 @@ public struct LogCompaction: Sendable {
 extension LogCompaction {
     /// Adds the keys of the next batch to the map.
     private mutating func mapNext(on disk: any Disk) throws(CompactionFault) {
-        if map == nil { makeMap() }
+        if mapping == nil {
+            mapping = KeyMapping(from: firstDirty, to: end, limits: limits, secret: secret)
+            mapping?.expect(aborted)
+        }
         guard sourceNumber < sources.count else { return endMapping(at: end) }
         guard let batch = try nextBatch(of: sources[sourceNumber], on: disk) else {
             sourceNumber += 1
             return
         }
-        let header = batch.header
-        guard header.nextOffset > firstDirty, !header.isEmpty else { return }
-        do throws(RecordsError) {
-            if header.isControl {
-                _ = try transactions.markerIsFree(batch, with: codecs)
-            } else if !transactions.isAborted(header), let last = try map(batch) {
-                reader?.close(on: disk)
-                reader = nil
-                endMapping(at: last)
-            }
-        } catch { throw .unreadable(header.baseOffset) }
-    }
-
-    private mutating func makeMap() {
-        let made = OffsetMap(
-            countMax: end.distance(from: firstDirty), byteCountMax: limits.mapByteCountMax,
-            loadFactor: limits.mapLoadFactor, secret: secret)
-        counts.mapByteCount = made.byteCount
-        map = made
-    }
-
-    /// - Returns: The offset of the first record that did not fit.
-    private mutating func map(_ batch: Batch) throws(RecordsError) -> Offset? {
-        var records = try StoredRecords(batch, using: codecs.decompressor)
-        while let record = try records.next() {
-            guard record.offset >= firstDirty, let key = record.key else { continue }
-            guard map?.note(key, at: record.offset) == true else { return record.offset }
-        }
-        return nil
+        guard let last = try mapping?.add(batch, with: codecs) else { return }
+        reader?.close(on: disk)
+        reader = nil
+        endMapping(at: last)
     }
 
     private mutating func endMapping(at offset: Offset) {
-        guard let full = map else { preconditionFailure("a pass ends its map before it has one") }
-        map = nil
+        guard let full = mapping.take() else { preconditionFailure("a pass ends its map before it has one") }
         end = offset
-        counts.keyCount = full.count
-        retention = BatchRetention(
-            map: full, lastMapped: offset - 1, now: now,
-            deleteRetentionMilliseconds: compaction.deleteRetentionMilliseconds, producers: producers,
-            transactions: CleanedTransactions(aborted: aborted, from: .zero))
+        retention = full.retention(below: offset, at: now, compaction, counting: &counts)
+        retention?.producers = producers
+        retention?.expect(aborted)
         sourceNumber = 0
         groups = Self.groups(
             of: sources.filter { $0.baseOffset < offset }, byteCountMax: configuration.segmentByteCountMax)

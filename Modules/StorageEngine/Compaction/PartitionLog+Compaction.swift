@@ -80,8 +80,7 @@ extension PartitionLog {
         // The pass loads these segments from the device into the page cache, so readers must verify them again.
         for number in sources.indices { segments[number].verified = VerifiedRanges() }
         return LogCompaction(
-            self, status, sources: sources, aborted: aborted, limits: limits,
-            secret: KeyHash.Secret(first: secret.0, second: secret.1), at: now)
+            self, status, sources: sources, aborted: aborted, limits: limits, secret: secret, at: now)
     }
 }
 
