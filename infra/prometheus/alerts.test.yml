@@ -299,3 +299,36 @@ tests:
               summary: >-
                 The certificate of b1 ends in 1d 0h 0m 0s; then SASL_SSL lets nobody in. Put a new one in its place ('myelin certs renew'):
                 the node takes it up without a restart.
+  - name: a full store that still answers reads, beside one that asks a few times to slow down
+    interval: 1m
+    input_series:
+      - {series: 'myelin_store_requests_total{instance="b1",operation="put",outcome="done"}', values: '50x30'}
+      - {series: 'myelin_store_requests_total{instance="b1",operation="put",outcome="full"}', values: '0+1x15 15x14'}
+      - {series: 'myelin_store_requests_total{instance="b1",operation="get",outcome="done"}', values: '0+900x30'}
+      - {series: 'myelin_store_requests_total{instance="b2",operation="put",outcome="done"}', values: '0+100x30'}
+      - {series: 'myelin_store_requests_total{instance="b2",operation="put",outcome="slow"}', values: '0+5x30'}
+      - {series: 'myelin_store_requests_total{instance="b3",operation="put",outcome="away"}', values: '0x30'}
+    promql_expr_test:
+      - {eval_time: 4m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 7m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinStoreFails",alertstate="firing",instance="b1",severity="critical"}
+            value: 1
+      - {eval_time: 20m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+  - name: uploads that fall behind, beside some that catch up, and a damaged piece
+    interval: 1m
+    input_series:
+      - {series: 'myelin_tier_upload_delay_seconds{instance="b1"}', values: '0+60x30'}
+      - {series: 'myelin_tier_upload_delay_seconds{instance="b2"}', values: '0+60x17 0x12'}
+      - {series: 'myelin_tier_damaged_reads_total{instance="b1"}', values: '0x30'}
+      - {series: 'myelin_tier_damaged_reads_total{instance="b2"}', values: '0x20 1x9'}
+    promql_expr_test:
+      - {eval_time: 19m, expr: 'ALERTS{alertstate="firing"}', exp_samples: []}
+      - eval_time: 25m
+        expr: ALERTS{alertstate="firing"}
+        exp_samples:
+          - labels: ALERTS{alertname="MyelinTierBehind",alertstate="firing",instance="b1",severity="warning"}
+            value: 1
+          - labels: ALERTS{alertname="MyelinTierDamaged",alertstate="firing",instance="b2",severity="critical"}
+            value: 1

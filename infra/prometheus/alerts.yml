@@ -140,6 +140,35 @@ groups:
           summary: >-
             {{ $labels.topic }}-{{ $labels.partition }} cannot be compacted and grows. 'myelin doctor' gives the reason.
 
+  - name: myelin-tier
+    rules:
+      - alert: MyelinStoreFails
+        # For each kind of request, because a full store still answers reads. Some failures among many requests are normal.
+        expr: >-
+          max by (cluster, instance) (sum by (cluster, instance, operation)
+          (increase(myelin_store_requests_total{outcome=~"away|slow|full|refused"}[3m]))
+          / sum by (cluster, instance, operation) (increase(myelin_store_requests_total[3m])) > 0.5)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The object store fails for {{ $labels.instance }}: old records cannot be read, or new ones stay on its disk.
+            'myelin tier status' and the broker's log give the reason.
+      - alert: MyelinTierBehind
+        expr: max by (cluster, instance) (myelin_tier_upload_delay_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} has been behind with uploads for {{ $value | humanizeDuration }}, and keeps the records on
+            its disk. 'myelin tier status' names the topics. If the store works, raise remote.log.manager.copy.max.bytes.per.second.
+      - alert: MyelinTierDamaged
+        expr: sum by (cluster, instance) (increase(myelin_tier_damaged_reads_total[1h])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            {{ $labels.instance }} has found an object of the tier missing or damaged, and its consumers may wait there. Its log
+            names the object, and 'myelin tier verify' tells whether the damage is in the store.
   - name: myelin-clients
     rules:
       - alert: MyelinProduceSlow

@@ -12,4 +12,7 @@ myelin.rpc.advertised.host: b1.example.org
 # The controllers of the cluster, all of them; one has to answer.
 controller.quorum.bootstrap.servers: c1.example.org:9191,c2.example.org:9191,c3.example.org:9191
 
+# The object store of tiered topics, the same for all brokers (docs/operations/object-store.md).
+# myelin.store.url: s3://example-bucket/production
+
 # Everybody who reaches a port may do everything, until docs/operations/security.md is followed.
