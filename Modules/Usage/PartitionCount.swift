@@ -52,7 +52,9 @@ public struct PartitionCount: Hashable, Sendable {
     mutating func maybeCount(_ fact: WriteFact, at time: Timestamp, isPastUnknown: Bool) -> Bool {
         let start = fact.offsets.lowerBound
         if !fact.kind.isRecount {
-            if fact.kind == .first || isPastUnknown && leaderEpoch == .none {
+            // A partition that begins with a tier was restored. Its records were counted when they were written.
+            let hasPast = isPastUnknown || fact.tieredByteCount > 0
+            if fact.kind == .first || hasPast && leaderEpoch == .none {
                 counted.insert(Offset.zero..<start)
                 unverified.insert(Offset.zero..<start)
             } else if fact.leaderEpoch > leaderEpoch {

@@ -94,7 +94,7 @@ struct UsageTallyTests {
         #expect(report(minute: 110, epoch: 2, byteCount: 1_200) == 1_800)
         books.tally = UsageTally(counts: [try TopicCount(decoding: try #require(books.count).encoded())])
         #expect(report(minute: 180, epoch: 2, .last, byteCount: 0) == 3_000)
-        // The topic was deleted, and is restored ten hours later. Fractions of a byte-hour add up.
+        // The tier was switched off, and is on again ten hours later. Fractions of a byte-hour add up.
         #expect((780...840).map { report(minute: $0, epoch: 3, byteCount: 7) }.last == 3_007)
         let count = try #require(books.count)
         _ = report(minute: 840, epoch: 3, byteCount: 0)
@@ -129,12 +129,17 @@ struct UsageTallyTests {
         #expect(books.partition?.gaps == [] && books.partition?.unverified.isEmpty == true)
     }
 
-    @Test("records from before metering began, or from before the oldest report, are not a gap")
+    @Test("records from before metering began, the oldest report or a restore are not a gap")
     func history() {
         var (begun, resumed) = (Books(), Books(resumedAt: noon))
         begun.add(fact(1_000..<1_005, .first))
         resumed.add(fact(1_000..<1_005))
-        for books in [begun, resumed] { #expect(books.partition?.gaps == [] && books.written.recordCount == 5) }
+        var (restored, first) = (Books(), fact(1_000..<1_005))
+        first.tieredByteCount = 100_000
+        restored.add(first)
+        for books in [begun, resumed, restored] {
+            #expect(books.partition?.gaps == [] && books.written.recordCount == 5)
+        }
     }
 
     @Test("a leader that begins below the end has lost records, and its offsets count again")

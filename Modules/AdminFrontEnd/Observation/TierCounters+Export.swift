@@ -25,3 +25,11 @@ extension TierCounters {
         set.add(Int64(damagedReadCount), to: MetricCatalogue.tierDamagedReads)
     }
 }
+
+extension TierProgress {
+    func add(to set: inout MetricSet, topic: String) {
+        set.add(byteCount, to: MetricCatalogue.tierSize, topic)
+        set.add(pendingByteCount, to: MetricCatalogue.tierPendingBytes, topic)
+        set.add(delayNanoseconds, to: MetricCatalogue.tierUploadDelay)
+    }
+}

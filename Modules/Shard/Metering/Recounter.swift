@@ -6,7 +6,7 @@ package import Primitives
 internal import RecordBatch
 internal import StorageEngine
 
-/// Counts ranges of logs that a crashed leader did not report. It reads one piece per turn of the shard's loop.
+/// Counts what a crashed leader did not report, from the log or the tier. It reads a little in each turn of the loop.
 package final class Recounter {
     private struct Job {
         let partition: Partition
@@ -32,7 +32,7 @@ package final class Recounter {
 
     private func beginFirst() {
         guard let job = jobs.first else { return }
-        let start = min(max(job.offsets.lowerBound, job.partition.log.logStartOffset), job.offsets.upperBound)
+        let start = min(max(job.offsets.lowerBound, job.partition.startOffset), job.offsets.upperBound)
         let expired = job.offsets.lowerBound..<start
         report(.expired, expired, Traffic(recordCount: expired.offsetCount), of: job.partition)
         read(job, counted: start..<start, Traffic())
@@ -42,7 +42,7 @@ package final class Recounter {
     private func read(_ job: Job, counted: Range<Offset>, _ traffic: Traffic) {
         let (start, end) = (counted.upperBound, job.offsets.upperBound)
         guard start < end, job.partition.meter != nil else { return finish(job, counted, traffic) }
-        shard.readChecked(job.partition, from: start, byteCountMax: BrokerShard.coldByteCountMax) { [weak self] read in
+        shard.readHistory(job.partition, from: start, byteCountMax: BrokerShard.coldByteCountMax) { [weak self] read in
             guard let self else { return }
             guard let piece = try? read.get(), piece.nextOffset > start,
                 let found = try? Self.traffic(of: piece.bytes, below: end)

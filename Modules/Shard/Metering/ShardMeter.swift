@@ -49,6 +49,7 @@ package final class ShardMeter {
     private func sample(_ partition: Partition, isLast: Bool) {
         let sample = WriteMeter.Sample(
             highWatermark: partition.highWatermark, byteCount: partition.log.byteCount,
+            tieredByteCount: partition.tierPointer?.byteCount ?? 0,
             followers: shard.followers(of: partition), now: shard.now)
         if let fact = partition.meter?.takeFact(sample, isLast: isLast) { add(fact, of: partition) }
     }

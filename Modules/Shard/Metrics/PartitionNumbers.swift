@@ -32,7 +32,7 @@ package struct PartitionNumbers: Sendable {
         isInternal = partition.settings.isInternal
         if case .failed = partition.log.state { isFailed = true } else { isFailed = false }
         byteCount = partition.log.byteCount
-        logStartOffset = partition.log.logStartOffset
+        logStartOffset = partition.startOffset
         logEndOffset = partition.log.logEndOffset
         appendedByteCount = partition.appendedByteCount
         appendedRecordCount = partition.appendedRecordCount
@@ -52,6 +52,16 @@ package struct PartitionStatus: Sendable {
     package var isAtMinInSync = false
     package var isReassigning = false
     package var followers: [FollowerLag] = []
+    /// Nil unless the partition is led here and tiered.
+    package var tier: TierProgress?
+}
+
+/// How much of a partition is in the object store, and how far its uploads are behind.
+package struct TierProgress: Sendable {
+    package let byteCount: Int64
+    package let pendingByteCount: Int64
+    /// 0 unless an upload is due.
+    package let delayNanoseconds: Int64
 }
 
 /// How far a follower is behind in one partition.
@@ -76,6 +86,11 @@ extension BrokerShard {
             image.inSyncReplicas.count == inSyncMin && image.inSyncReplicas.count < image.replicas.count
         status.isReassigning = image.isReassigning
         let now = now
+        status.tier = tierWriter[partition.id].map { tier in
+            TierProgress(
+                byteCount: partition.tierPointer?.byteCount ?? 0, pendingByteCount: tier.pendingByteCount,
+                delayNanoseconds: tier.uploadDueSince.map { max(0, now.nanoseconds - $0.nanoseconds) } ?? 0)
+        }
         status.followers = leader.views.map { view in
             let since = view.lastCaughtUp ?? partition.leadingSince
             return FollowerLag(

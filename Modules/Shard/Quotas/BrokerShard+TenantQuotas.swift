@@ -9,14 +9,21 @@ internal import WireProtocol
 
 /// A tenant's topics hold more than its quota allows.
 package struct StorageExcess: Sendable {
-    let tenant: String
+    let quota: TenantQuotaID
     let standing: QuotaStanding
 
+    var isInStore: Bool { quota.key == .tieredBytes }
+
     var message: String {
-        "the topics of tenant '\(tenant)' hold \(Int64(standing.used)) bytes, and its quota "
-            + "\(QuotaKey.storageBytes.rawValue) is \(Int64(standing.limit)): delete or trim topics, shorten their "
+        let place = isInStore ? " in the object store" : ""
+        return "the topics of tenant '\(quota.tenant)' hold \(Int64(standing.used)) bytes\(place), and its quota "
+            + "\(quota.key.rawValue) is \(Int64(standing.limit)): delete or trim topics, shorten their "
             + "retention, or ask a platform administrator to raise the quota"
     }
+}
+
+extension TenantQuotaID {
+    fileprivate var isSize: Bool { key == .storageBytes || key == .tieredBytes }
 }
 
 extension BrokerShard {
@@ -35,8 +42,9 @@ extension BrokerShard {
 
     private func scheduleQuotaRound(_ duties: NodeDuties) {
         schedule(afterMilliseconds: Self.quotaRoundMilliseconds) { [self] in
-            let tenants = Set(node.tenants.limits.keys.filter { $0.key == .storageBytes }.map(\.tenant))
-            askAll({ shard, reply in reply(shard.ledByteCounts(of: tenants)) }) { [self] (counts: [[String: Int64]]) in
+            let tenants = Set(node.tenants.limits.keys.filter(\.isSize).map(\.tenant))
+            askAll({ shard, reply in reply(shard.ledByteCounts(of: tenants)) }) {
+                [self] (counts: [[TenantQuotaID: Int64]]) in
                 endQuotaRound(stored: counts.reduce(into: [:]) { $0.merge($1, uniquingKeysWith: +) })
                 duties.runsQuotaRounds = !node.tenants.limits.isEmpty
                 if duties.runsQuotaRounds { scheduleQuotaRound(duties) }
@@ -44,18 +52,19 @@ extension BrokerShard {
         }
     }
 
-    /// The bytes of the partitions that this shard leads, for each of `tenants` that has any.
-    private func ledByteCounts(of tenants: Set<String>) -> [String: Int64] {
+    /// The bytes of the partitions that this shard leads, on its disk and in the object store, for each of `tenants`.
+    private func ledByteCounts(of tenants: Set<String>) -> [TenantQuotaID: Int64] {
         guard !tenants.isEmpty else { return [:] }
-        var counts: [String: Int64] = [:]
+        var counts: [TenantQuotaID: Int64] = [:]
         for partition in partitions.values where partition.isLeader {
             guard let tenant = TopicNamespace.tenant(of: partition.topic), tenants.contains(tenant) else { continue }
-            counts[tenant, default: 0] += partition.log.byteCount
+            counts[TenantQuotaID(.storageBytes, of: tenant), default: 0] += partition.log.byteCount
+            counts[TenantQuotaID(.tieredBytes, of: tenant), default: 0] += partition.tierPointer?.byteCount ?? 0
         }
         return counts
     }
 
-    private func endQuotaRound(stored: [String: Int64]) {
+    private func endQuotaRound(stored: [TenantQuotaID: Int64]) {
         let peers = image.peers(of: node.id)
         let report = Admin.QuotaReportRequest(node.tenants.endRound(stored: stored, peers: peers, at: now), of: node.id)
         for peer in peers {
@@ -66,15 +75,22 @@ extension BrokerShard {
             ) { _ in }
         }
         var full: [String: StorageExcess] = [:]
-        for (id, standing) in node.tenants.standings where id.key == .storageBytes && standing.used > standing.limit {
-            full[id.tenant] = StorageExcess(tenant: id.tenant, standing: standing)
+        for (id, standing) in node.tenants.standings where id.isSize && standing.used > standing.limit {
+            // The quota of the disks stops more topics, so it goes first.
+            guard full[id.tenant]?.isInStore ?? true else { continue }
+            full[id.tenant] = StorageExcess(quota: id, standing: standing)
         }
         askAll({ [full] shard, reply in reply(shard.fullTenants = full) }) { (_: [Void]) in }
     }
 
     /// Why clients may not write to `topic` now; nil if they may.
     func storageExcess(of topic: String) -> StorageExcess? {
-        fullTenants.isEmpty ? nil : TopicNamespace.tenant(of: topic).flatMap { fullTenants[$0] }
+        guard !fullTenants.isEmpty, let excess = TopicNamespace.tenant(of: topic).flatMap({ fullTenants[$0] }) else {
+            return nil
+        }
+        // Writes stop rather than uploads, because records that cannot be uploaded would fill the shared disks.
+        guard excess.isInStore else { return excess }
+        return image.catalog.topic(named: topic).flatMap { image.tier(of: $0.id) } == nil ? nil : excess
     }
 }
 

@@ -47,14 +47,12 @@ package final class TenantTable: Sendable {
 
     /// Divides the rates anew.
     ///
-    /// - Parameter stored: The bytes of the partitions that this broker leads, by tenant.
+    /// - Parameter stored: The bytes of the partitions that this broker leads.
     /// - Returns: This broker's report to its peers.
-    func endRound(stored: [String: Int64], peers: [NodeID], at now: Instant) -> QuotaExchange.Report {
+    func endRound(stored: [TenantQuotaID: Int64], peers: [NodeID], at now: Instant) -> QuotaExchange.Report {
         state.withLock { state in
             var own = state.rates.mapValues { $0.with { $0.endRound(at: now) } }
-            for (tenant, byteCount) in stored {
-                own[TenantQuotaID(.storageBytes, of: tenant)] = QuotaUse(Double(byteCount))
-            }
+            for (id, byteCount) in stored where state.limits[id] != nil { own[id] = QuotaUse(Double(byteCount)) }
             state.standings = state.exchange.endRound(own: own, peers: peers, limits: state.limits)
             for (id, rate) in state.rates {
                 guard let standing = state.standings[id], let share = standing.share else { continue }
