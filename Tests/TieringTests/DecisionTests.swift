@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Primitives
+import StorageEngine
+import Testing
+import Tiering
+
+@Suite("what a leader uploads, expires and deletes")
+struct DecisionTests {
+    @Test("only an urgent upload has a piece that is not full")
+    func uploads() {
+        var policy = TierPolicy()
+        policy.pieceByteCount = 100
+        let backlogs: [Int64] = [0, 99, 100, 250, 9_000]
+        #expect(backlogs.map { policy.pieceCount(forBacklog: $0, isUrgent: false) } == [0, 0, 1, 2, 4])
+        #expect(backlogs.map { policy.pieceCount(forBacklog: $0, isUrgent: true) } == [0, 1, 1, 3, 4])
+        policy.copies = false
+        #expect(policy.pieceCount(forBacklog: 9_000, isUrgent: true) == 0)
+    }
+
+    @Test("retention takes pieces from the start only, and leaves at least retention.bytes")
+    func retention() {
+        // The third piece has no timestamps, so it is as old as its upload at 5,000.
+        let pieces = [entry(0..<1, time: 2_000), entry(1..<2, time: 1_000), entry(2..<3, time: -1)]
+        func start(milliseconds: Int64? = nil, bytes: Int64? = nil) -> Int64? {
+            var policy = TierPolicy()
+            (policy.retentionMilliseconds, policy.retentionByteCount) = (milliseconds, bytes)
+            return policy.start(afterExpiring: pieces, ofByteCount: 450, at: Timestamp(10_000))?.rawValue
+        }
+        #expect(start() == nil)
+        #expect([.max, 8_000, 7_999, 5_000, 4_999].map { start(milliseconds: $0) } == [nil, nil, 2, 2, 3])
+        #expect([351, 350, 250, 0].map { start(bytes: $0) } == [nil, 1, 2, 3])
+    }
+
+    @Test("segments shrink with the local limits, down to a floor")
+    func segments() {
+        var log = LogConfiguration()
+        log.keepLocally(milliseconds: -1, byteCount: -1)
+        #expect(log == LogConfiguration())
+        log.keepLocally(milliseconds: 3_600_000, byteCount: 100 << 20)
+        #expect((log.segmentMilliseconds, log.segmentByteCountMax) == (1_800_000, 50 << 20))
+        log.keepLocally(milliseconds: 0, byteCount: 0)
+        #expect((log.segmentMilliseconds, log.segmentByteCountMax) == (10_000, 1 << 20))
+    }
+
+    @Test("a sweep spares a later leader's objects and reserved ones, and finds unfinished files")
+    func sweep() {
+        let (older, reserved, later) = (name(.piece, at: 0, epoch: 2), name(.piece, at: 0), name(.piece, at: 0, epoch: 4))
+        let manifest = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
+        let unfinished = folder.path(of: manifest) + ".part"
+        let paths = [older, reserved, later, manifest].map(folder.path(of:)) + [unfinished]
+        let sweep = Sweep(
+            of: paths.compactMap(ListedObject.init), committed: (manifest, Manifest(of: outline, at: .zero)),
+            epoch: LeaderEpoch(3), reserved: [reserved])
+        #expect(sweep.garbage.map(\.path) == [paths[0], unfinished])
+    }
+
+    @Test("a later epoch, or a piece that follows an unknown commit, shows that the folder is ahead")
+    func ahead() {
+        let names: [ObjectName] = [
+            name(.piece, at: 0, sequence: 5), .manifest(epoch: LeaderEpoch(3), sequence: 9),
+            name(.piece, at: 0, epoch: 2, sequence: 6), .manifest(epoch: LeaderEpoch(4), sequence: 1),
+        ]
+        #expect(names.map { $0.isAhead(ofSequence: 4, epoch: LeaderEpoch(3)) } == [false, false, true, true])
+        #expect(names.map { $0.isAhead(ofSequence: nil, epoch: LeaderEpoch(3)) } == [false, false, false, true])
+    }
+
+    @Test("garbage waits for its grace, and sweeps recur at growing pauses until more garbage is suspected")
+    func garbage() {
+        func time(_ seconds: Int64) -> Instant { Instant(nanoseconds: seconds * 1_000_000_000) }
+        var queue = GarbageQueue(graceMilliseconds: 10_000, at: time(0))
+        queue.add(["a", "b"], at: time(0))
+        queue.add(["a", "c"], at: time(5))
+        let taken = [9, 10, 14, 15].map { queue.takeDue(countMax: 10, at: time($0)) }
+        #expect(taken == [[], ["a", "b"], [], ["c"]])
+
+        var sweeps: [Int64] = []
+        for second: Int64 in 0..<400 {
+            if second == 300 { queue.add((0...GarbageQueue.pathCountMax).map(String.init), at: time(second)) }
+            guard queue.isSweepDue(at: time(second)) else { continue }
+            queue.beginSweep(at: time(second))
+            sweeps.append(second)
+        }
+        #expect(sweeps == [10, 50, 210, 310, 350])
+    }
+}
