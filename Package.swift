@@ -363,6 +363,7 @@ let unitTests: [Target] = [
     tests("Replication", ["Primitives", "Replication"]),
     tests("Groups", ["Primitives", "Groups"], exclude: ["Scenarios", "Vectors"]),
     tests("ShareGroups", ["Primitives", "ShareGroups"], exclude: ["Scenarios"]),
+    tests("Tiering", ["Primitives", "RecordBatch", "StorageEngine", "Tiering"]),
     tests("Transactions", ["Primitives", "Transactions"]),
     tests("SchemaRegistry", ["Primitives", "Text", "SchemaRegistry"], exclude: ["Vectors"]),
     tests("DataContracts", ["Text", "Tenancy", "SchemaRegistry", "DataContracts"]),

@@ -9,6 +9,9 @@ internal import Tiering
 
 /// The settings of a topic as its partitions use them: read once for each change, not for each request.
 package struct PartitionSettings: Sendable {
+    /// Only the tier of a tiered topic is compacted, so by default its records do not stay on the disks for longer.
+    private static let uncompactedMillisecondsMax = 3_600_000
+
     package var log = LogConfiguration()
     var batchBytesMax: Int
     /// Codec that batches are stored with; nil keeps the producer's.
@@ -77,11 +80,13 @@ package struct PartitionSettings: Sendable {
         tier = policy
         guard policy.copies else { return }
         // Freeing the disk deletes no record, so it applies whatever the cleanup policy.
-        let milliseconds = configs[.localRetentionMilliseconds, of: topic]
-        let byteCount = configs[.localRetentionBytes, of: topic]
-        log.keepLocally(
-            milliseconds: Int64(milliseconds == -2 ? configs[.retentionMilliseconds, of: topic] : milliseconds),
-            byteCount: Int64(byteCount == -2 ? configs[.retentionBytes, of: topic] : byteCount))
+        var milliseconds = configs[.localRetentionMilliseconds, of: topic]
+        var byteCount = configs[.localRetentionBytes, of: topic]
+        if byteCount == -2 { byteCount = configs[.retentionBytes, of: topic] }
+        if milliseconds == -2, compacts {
+            milliseconds = min(Self.uncompactedMillisecondsMax, configs[.compactionLagMillisecondsMax, of: topic])
+        }
+        log.keepLocally(milliseconds: Int64(milliseconds), byteCount: Int64(byteCount))
     }
 
     /// The rules for a batch that arrives at `wall`.

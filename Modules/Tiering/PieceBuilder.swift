@@ -62,7 +62,8 @@ public struct PieceBuilder: Sendable {
         return batches.position == bytes.count
     }
 
-    private mutating func endBlock() {
+    /// Copies the batches after the last block into a new one, so that the builder shares no memory with its caller.
+    mutating func endBlock() {
         guard let offsets, !loose.isEmpty else { return }
         let positions = blocksByteCount..<byteCount
         let bytes = SharedBytes(joining: loose, count: positions.count)

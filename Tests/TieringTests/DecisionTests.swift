@@ -45,7 +45,9 @@ struct DecisionTests {
 
     @Test("a sweep spares a later leader's objects and reserved ones, and finds unfinished files")
     func sweep() {
-        let (older, reserved, later) = (name(.piece, at: 0, epoch: 2), name(.piece, at: 0), name(.piece, at: 0, epoch: 4))
+        let (older, reserved, later) = (
+            name(.piece, at: 0, epoch: 2), name(.piece, at: 0), name(.piece, at: 0, epoch: 4)
+        )
         let manifest = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 4)
         let unfinished = folder.path(of: manifest) + ".part"
         let paths = [older, reserved, later, manifest].map(folder.path(of:)) + [unfinished]

@@ -33,7 +33,9 @@ private struct Samples {
         draft.manifest.producers = [1, 2, 3]
         let pages = draft.seal(pieceCountMax: 2) { name(.page, at: $0.rawValue) }
         (piece, manifest) = (built.entry, draft.manifest)
-        bytes = [.piece: joined(built.parts), .page: pages[0].bytes, .manifest: manifest.encoded(as: Self.manifestName)]
+        bytes = [
+            .piece: joined(built.parts), .page: pages[0].bytes, .manifest: manifest.encoded(as: Self.manifestName),
+        ]
     }
 
     /// Reads `bytes` as the sample of this kind, and returns whether they say the same.
@@ -43,7 +45,8 @@ private struct Samples {
             let footer = try PieceFooter(verifying: bytes, of: piece)
             // The marker's time is not that of a record.
             return footer.aborted == [Self.aborted] && footer.blocks.map(\.largestTimestamp) == [Timestamp(2_000)]
-        case .page: return try ManifestPage(decoding: bytes, of: manifest.pages[0]).pieces == [entry(0..<4), entry(4..<10)]
+        case .page:
+            return try ManifestPage(decoding: bytes, of: manifest.pages[0]).pieces == [entry(0..<4), entry(4..<10)]
         case .manifest: return try Manifest(decoding: bytes, named: Self.manifestName) == manifest
         }
     }
@@ -131,14 +134,18 @@ struct FormatTests {
     func filler() {
         let filler = Batch.filler(Offset(2)..<Offset(8), leaderEpoch: LeaderEpoch(3))
         var builder = PieceBuilder()
-        _ = builder.append(joined([filler.bytes, batch(at: 8).bytes]), from: Offset(5), to: Offset(9), byteCountMax: .max)
+        _ = builder.append(
+            joined([filler.bytes, batch(at: 8).bytes]), from: Offset(5), to: Offset(9), byteCountMax: .max)
         #expect(builder.offsets == Offset(5)..<Offset(9))
     }
 
     @Test("paths are as documented, sort by epoch and sequence, and no other text is taken for one")
     func paths() {
         let manifest = ObjectName.manifest(epoch: LeaderEpoch(3), sequence: 10)
-        let names = [name(.page, at: 0, sequence: 9), name(.piece, at: 42, sequence: 10), manifest, name(.piece, at: 1, epoch: 10)]
+        let names = [
+            name(.page, at: 0, sequence: 9), name(.piece, at: 42, sequence: 10), manifest,
+            name(.piece, at: 1, epoch: 10),
+        ]
         let paths = names.map(folder.path(of:))
         #expect(paths[1] == "topics/orders/AAAAAAAAAAEAAAAAAAAAAg/7/0000000003-000000000010-42-beef.piece")
         #expect(paths[2] == "topics/orders/AAAAAAAAAAEAAAAAAAAAAg/7/0000000003-000000000010.manifest")
@@ -146,7 +153,9 @@ struct FormatTests {
         #expect(paths.filter { $0 > folder.path(before: manifest) } == Array(paths[1...]))
         #expect(paths.map { PartitionFolder.parse($0)?.object } == names)
         #expect(ListedObject(paths[1] + ".part")?.isWhole == false)
-        for other in ["", "notes.txt", "3-10.manifest", "0000000003-000000000010.piece", "0000000003-000000000010.index"] {
+        for other in [
+            "", "notes.txt", "3-10.manifest", "0000000003-000000000010.piece", "0000000003-000000000010.index",
+        ] {
             #expect(ListedObject(folder.prefix + other) == nil)
         }
     }

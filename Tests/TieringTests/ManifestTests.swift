@@ -35,7 +35,9 @@ private struct Model {
 
     func draft(openAt offsets: [Offset]) throws -> ManifestDraft {
         var draft = ManifestDraft(after: manifest)
-        for offset in offsets { if let page = draft.page(cutBy: offset) { draft.open(page, with: try pieces(of: page)) } }
+        for offset in offsets {
+            if let page = draft.page(cutBy: offset) { draft.open(page, with: try pieces(of: page)) }
+        }
         return draft
     }
 

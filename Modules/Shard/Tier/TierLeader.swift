@@ -66,6 +66,8 @@ package final class TierLeader {
     var sweepPosition: String?
     /// The names that a rewrite has taken for its pieces.
     var reserved: Set<ObjectName> = []
+    /// What compaction has left to do, as of the commit with this sequence.
+    var compactionBacklog: (sequence: Int64, backlog: TierBacklog)?
     var requests: [Request] = []
 
     init(of partition: Partition, in folder: PartitionFolder, at pointer: TierPointer?, on shard: BrokerShard) {
@@ -81,6 +83,8 @@ package final class TierLeader {
     var policy: TierPolicy { partition.settings.tier ?? TierPolicy() }
     var hasPieces: Bool { pointer.map { $0.start < $0.end } ?? false }
     var isBusy: Bool { turn != nil }
+    /// Whether a swap may still be committed, even if its caller has been told that it failed.
+    var isSwapping: Bool { turn?.work == .swap }
 
     /// Whether a turn may begin.
     var isReady: Bool { isActive && !isBusy && failure.map { $0.retryAt <= shard.now } ?? true }
