@@ -21,7 +21,11 @@ extension Group {
         }
         let expiresAt = request.retentionMilliseconds.map { context.wall.advanced(byMilliseconds: $0) } ?? .none
         var records: [GroupRecord] = []
+        let void = voidPartitions(in: request, context.cluster)
         let results = request.partitions.map { partition in
+            guard !void.contains(partition.partition) else {
+                return PartitionResult(partition: partition.partition, refusal: .topicWasDeleted)
+            }
             let metadata = partition.metadata ?? ""
             let limit = context.limits.offsetMetadataLengthMax
             guard metadata.utf16.count <= limit, metadata.utf8.count <= textByteCountMax else {
@@ -54,6 +58,22 @@ extension Group {
         guard request.generation == generation else { throw .illegalGeneration(current: generation) }
         // The member knows the new generation but not its assignment yet, so it cannot have consumed anything in it.
         guard state != .completingRebalance || isTransactional else { throw .rebalanceInProgress }
+    }
+
+    /// The partitions whose offsets the member may have from a deleted topic. Clients commit by name, so such an offset
+    /// would make the group skip records of a new topic with that name.
+    private func voidPartitions(in request: OffsetCommitRequest, _ cluster: any ClusterView) -> Set<TopicPartition> {
+        let named = request.partitions.lazy.map(\.partition)
+        guard let member = modern?.members[request.member.memberID] else {
+            return deletedTopics.isEmpty ? [] : Set(named.filter { deletedTopics.contains($0.topic) })
+        }
+        // A holding has only the id of its topic. While one is of a deleted topic, no other name can be trusted.
+        let held = member.progress.holdings.map(\.partition)
+        guard Set(held.map(\.topic)).contains(where: { cluster.topic($0) == nil }) else { return [] }
+        let existing = cluster.byTopic(held.sorted()).flatMap { topic in
+            topic.partitions.map { TopicPartition(topic: topic.name, partition: $0) }
+        }
+        return Set(named).subtracting(existing)
     }
 
     func fetch(_ request: OffsetFetchRequest) -> [FetchedOffsets.Partition] {

@@ -12,6 +12,14 @@ extension Group {
         }
     }
 
+    /// Ends the generation if a topic that the members read is made again. A member that has not noticed the deletion
+    /// would otherwise keep its position, and skip records of the new topic.
+    mutating func noteTopics(deleted: [String], _ context: inout StepContext) {
+        for topic in deleted where subscribedTopics?.contains(topic) == true { deletedTopics.insert(topic) }
+        guard state == .stable || state == .completingRebalance else { return }
+        if deletedTopics.contains(where: { context.cluster.topic(named: $0) != nil }) { prepareRebalance(&context) }
+    }
+
     mutating func prepareRebalance(_ context: inout StepContext) {
         if state == .completingRebalance { giveOutAssignments([:], refusing: .rebalanceInProgress, &context) }
         stopWaitingForSync(&context)
@@ -64,6 +72,7 @@ extension Group {
         }
         generation = generation.next
         isInitialRebalance = false
+        deletedTopics = []
         protocolName = selectProtocol()
         subscribedTopics = currentSubscribedTopics()
         enter(.completingRebalance, at: context.wall)
@@ -87,6 +96,7 @@ extension Group {
     private mutating func becomeEmpty(_ context: inout StepContext) {
         generation = generation.next
         isInitialRebalance = false
+        deletedTopics = []
         protocolName = nil
         leader = nil
         enter(.empty, at: context.wall)

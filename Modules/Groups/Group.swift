@@ -29,6 +29,8 @@ struct Group: Sendable {
     var metadataByteCount = 0
     /// Topics the consumers read; nil where that is unknown.
     var subscribedTopics: Set<String>?
+    /// Those of them that were deleted during this generation. The members' offsets in them are void.
+    var deletedTopics: Set<String> = []
 
     /// True while the rebalance that began in `empty` waits for more members.
     var isInitialRebalance = false

@@ -100,9 +100,15 @@ extension GroupCoordinator {
 
     // MARK: Topics
 
-    mutating func clusterChanged(topics: [String], hasOtherAccess: Bool) {
+    mutating func clusterChanged(to cluster: any ClusterView, topics: [String], hasOtherAccess: Bool) {
+        let former = context.cluster
+        context.cluster = cluster
         guard phase == .serving, !topics.isEmpty || hasOtherAccess else { return }
-        groups.updateEach { $0.modern?.note(topics: topics, hasOtherAccess: hasOtherAccess, &context) }
+        let deleted = topics.filter { name in former.topic(named: name).map { cluster.topic($0.id) == nil } == true }
+        groups.updateEach { group in
+            group.noteTopics(deleted: deleted, &context)
+            group.modern?.note(topics: topics, hasOtherAccess: hasOtherAccess, &context)
+        }
         resolveTopics()
     }
 

@@ -65,8 +65,7 @@ public struct GroupCoordinator: Sendable {
             if phase == .serving { endTransaction(of: producer, committed: committed) }
         case .topicsDeleted(let topics): topicsDisappeared(topics)
         case .clusterChanged(let cluster, let topics, let hasOtherAccess):
-            context.cluster = cluster
-            clusterChanged(topics: topics, hasOtherAccess: hasOtherAccess)
+            clusterChanged(to: cluster, topics: topics, hasOtherAccess: hasOtherAccess)
         case .timePassed: passTime()
         }
     }

@@ -48,6 +48,8 @@ public enum GroupRefusal: Error, Hashable, Sendable {
     case textTooLong
     /// The metadata of a commit is too long, in UTF-16 units (OFFSET_METADATA_TOO_LARGE).
     case offsetMetadataTooLarge(limit: Int)
+    /// The member was assigned an earlier topic of this name, which has been deleted (UNKNOWN_TOPIC_OR_PARTITION).
+    case topicWasDeleted
     /// The group still reads the topic (GROUP_SUBSCRIBED_TO_TOPIC).
     case groupSubscribedToTopic
     /// The heartbeat breaks a rule of the protocol (INVALID_REQUEST).

@@ -33,6 +33,7 @@ extension GroupRefusal {
         case .invalidPattern, .patternTooLarge: .invalidRegularExpression
         case .offsetMetadataTooLarge: .offsetMetadataTooLarge
         case .commitTooLarge: .invalidCommitOffsetSize
+        case .topicWasDeleted: .unknownTopicOrPartition
         case .groupSubscribedToTopic: .groupSubscribedToTopic
         case .recordsTooLarge: .unknownServerError
         }

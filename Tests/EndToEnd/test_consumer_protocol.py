@@ -243,6 +243,20 @@ def test_a_pattern_follows_topics_that_come_grow_and_are_made_again(broker, grou
     group.until(lambda: member.records == [b"new"])
 
 
+@pytest.mark.parametrize("protocol", ["consumer", "classic"])
+def test_a_running_member_skips_nothing_of_a_topic_that_is_made_again(broker, group, protocol):
+    topic, new = broker.topic(1), [b"new %d" % number for number in range(6)]
+    broker.produce(topic, b"old", b"old", b"old")
+    # The member commits when it gives up its partition, which it does only once it is polled again.
+    settings = {"enable.auto.commit": True, "auto.commit.interval.ms": 600_000, "group.protocol": protocol}
+    member = group.join(topic, **settings, **({"heartbeat.interval.ms": 100} if protocol == "classic" else {}))
+    group.until(lambda: len(member.records) == 3)
+    broker.admin.delete_topics([topic])[topic].result(SECONDS)
+    broker.topic(1, topic)
+    broker.produce(topic, *new)
+    group.until(lambda: set(new) <= set(member.records))
+
+
 def test_a_pattern_matches_only_topics_that_the_member_may_describe(broker, group):
     allowed, hidden = (broker.topic(1, f"{group.name}.{name}") for name in ("allowed", "hidden"))
     login = broker.user("ann")
