@@ -177,7 +177,8 @@ extension RPCError {
             case .groupIsNotEmpty, .unknownMember, .illegalGeneration, .rebalanceInProgress:
                 (
                     "group '\(group)' has members",
-                    "Stop its consumers first; 'myelin group describe \(group)' lists them."
+                    "Stop its consumers first; 'myelin group describe \(group)' lists them. A static member keeps its "
+                        + "place until its session ends."
                 )
             case .loadInProgress:
                 ("the coordinator of group '\(group)' is still loading", "Try again in a moment.")

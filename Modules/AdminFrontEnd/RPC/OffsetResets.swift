@@ -40,13 +40,17 @@ extension AdminService {
             return try await peers.ask(coordinator, in: image, Admin.groupOffsetReset, forwarded)
         }
         let group = GroupID(request.groupID)
-        let isShare = try await typeOfEmpty(group, mayBeNew: !request.selection.isEmpty) == .share
-        let previous = isShare ? try await shareProgress(of: group).mapValues(\.offset) : try await committed(by: group)
+        let type = try await typeOfEmpty(group, mayBeNew: !request.selection.isEmpty)
+        let isShare = type == .share || type == nil && image.hasOnlyShareSettings(group)
+        let previous =
+            type == .share ? try await shareProgress(of: group).mapValues(\.offset) : try await committed(by: group)
         let questions = questions(request, from: previous, in: image)
         let answers = await newOffsets(questions)
         var response = Admin.GroupOffsetResetResponse()
         response.partitions = zip(questions, answers).map { reset($0, $1) }
         guard !request.validateOnly else { return response }
+        guard response.partitions.contains(where: { $0.error == nil }) else { return response }
+        try await ensureOffsetsTopic()
         if isShare {
             try await setStartOffsets(response.partitions, of: group)
         } else {
@@ -55,7 +59,7 @@ extension AdminService {
         return response
     }
 
-    /// The type of a group, which must have no members.
+    /// The type of a group, which must have no members; nil if there is no such group.
     ///
     /// - Parameter mayBeNew: Whether the group need not exist. A request that names partitions can set offsets before
     ///   the first member joins.
@@ -68,7 +72,7 @@ extension AdminService {
             }
             if !description.members.isEmpty { throw RPCError(.groupIsNotEmpty, group: group.rawValue) }
         }
-        return descriptions.first?.type
+        return descriptions.first { $0.refusal == nil }?.type
     }
 
     private func committed(by group: GroupID) async throws(RPCError) -> [TopicPartition: Offset] {
@@ -144,8 +148,6 @@ extension AdminService {
 
     private func commit(_ resets: inout [Admin.OffsetReset], of group: GroupID) async throws(RPCError) {
         let places = resets.indices.filter { resets[$0].error == nil }
-        guard !places.isEmpty else { return }
-        try await ensureOffsetsTopic()
         let image = await ask { $1($0.image) }
         let request = OffsetCommitRequest(
             group: group,
@@ -177,6 +179,14 @@ extension AdminService {
         if case .failure(let refusal) = try await command(EnsureInternalTopic(.consumerOffsets)) {
             throw RPCError(refusal)
         }
+    }
+}
+
+extension MetadataImage {
+    /// Whether a name has settings, and all are for share groups. A deleted share group leaves such settings behind.
+    fileprivate func hasOnlyShareSettings(_ group: GroupID) -> Bool {
+        let names = configEntries(of: .group(group.rawValue)).map(\.name)
+        return !names.isEmpty && !names.contains { $0.hasPrefix("consumer.") }
     }
 }
 

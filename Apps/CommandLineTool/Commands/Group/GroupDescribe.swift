@@ -11,7 +11,8 @@ struct GroupDescribe: ParsableCommand, NodeCommand {
         commandName: "describe", abstract: "Shows the members of groups and what each one reads.",
         discussion: """
             In a group of the type consumer or share, the broker assigns the partitions. A member whose EPOCH is below the \
-            assignment epoch has yet to reach its TARGET. 'myelin config alter --group' changes the group's settings.
+            assignment epoch has yet to reach its TARGET. A static member that has left keeps its place until its \
+            session ends. 'myelin config alter --group' changes the group's settings.
 
             EXAMPLES:
               myelin group describe billing
@@ -77,7 +78,7 @@ struct GroupDescriptionReport: Report {
             ]
             if hasEpochs {
                 let target = member.targetAssignment.shown
-                cells.append(Cell(member.epoch.map { "\($0)" } ?? "-"))
+                cells.append(Cell(member.epoch.map { $0 < 0 ? "left" : "\($0)" } ?? "-"))
                 cells.append(Cell(member.isClassic ? "classic" : group.groupType))
                 cells.append(Cell(target == member.assignment.shown ? "reached" : target.isEmpty ? "nothing" : target))
             }
