@@ -4,7 +4,7 @@
 import time
 
 import pytest
-from confluent_kafka import ConsumerGroupTopicPartitions, TopicPartition
+from confluent_kafka import Consumer, ConsumerGroupTopicPartitions, TopicPartition
 from confluent_kafka.admin import AdminClient
 from test_cluster_clients import produce
 from test_groups import consumer, poll_until
@@ -35,14 +35,24 @@ def commit(member):
     return {place.partition: place.offset for place in member.commit(asynchronous=False) if place.error is None}
 
 
+def classic_member(cluster, group):
+    return consumer(cluster, group, **{"session.timeout.ms": 30_000})
+
+
+def modern_member(cluster, group):
+    return Consumer({
+        "bootstrap.servers": cluster.bootstrap, "group.id": group, "group.protocol": "consumer",
+        "auto.offset.reset": "earliest", "enable.auto.commit": False})
+
+
 # Not "pause": of a frozen coordinator, which keeps its connections open, a client hears nothing until its own clock ends
 # the session, whatever the next coordinator does.
-@pytest.mark.parametrize("end", ["kill", "stop"])
-def test_members_and_offsets_survive_their_coordinator(cluster, topic, end):
+@pytest.mark.parametrize("end, make", [("kill", classic_member), ("stop", classic_member), ("kill", modern_member)])
+def test_members_and_offsets_survive_their_coordinator(cluster, topic, end, make):
     cluster.create(topic, 4)
     produce(cluster, topic, 400)
     revocations = []
-    members = [consumer(cluster, topic, **{"session.timeout.ms": 30_000}) for _ in range(2)]
+    members = [make(cluster, topic) for _ in range(2)]
     for member in members:
         member.subscribe([topic], on_revoke=lambda _, places: revocations.append(places))
     poll_until(
