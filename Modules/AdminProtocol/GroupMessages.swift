@@ -228,6 +228,8 @@ extension Admin {
         public var error: RPCError?
         /// `classic`, `consumer` or `share`; empty from an older broker.
         public var groupType = ""
+        /// What keeps its members from their work, ascending by topic.
+        public var obstacles: [GroupObstacle] = []
 
         public init() {}
 
@@ -239,6 +241,24 @@ extension Admin {
             try visitor.field(5, "timeLagMilliseconds", &timeLagMilliseconds)
             try visitor.field(6, "error", &error)
             try visitor.field(7, "groupType", &groupType)
+            try visitor.field(8, "obstacles", &obstacles)
+        }
+    }
+
+    /// A topic that a group's members may not read, or a dead-letter topic that they cannot write.
+    public struct GroupObstacle: Message {
+        public var topic = ""
+        /// Completes "the group is blocked: …".
+        public var reason = ""
+        /// What to do, as a sentence.
+        public var remedy = ""
+
+        public init() {}
+
+        public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
+            try visitor.field(1, "topic", &topic)
+            try visitor.field(2, "reason", &reason)
+            try visitor.field(3, "remedy", &remedy)
         }
     }
 

@@ -119,6 +119,7 @@ extension Group {
             return error
         }
         guard request.generation == generation else { return .illegalGeneration(current: generation) }
+        members[request.member.memberID]?.principals = request.principals
         restartSession(of: request.member.memberID, &context)
         return state == .preparingRebalance ? .rebalanceInProgress : nil
     }

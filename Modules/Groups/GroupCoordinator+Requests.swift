@@ -142,13 +142,16 @@ extension GroupCoordinator {
         if let modern = group.modern { return modern.description(in: group.shownState, context) }
         let isStable = group.state == .stable
         var members: [MemberMetadata] = []
-        group.members.forEach { _, member in
+        var principals: [MemberID: [String]] = [:]
+        group.members.forEach { memberID, member in
+            principals[memberID] = member.principals
             let subscription = isStable ? member.metadata(for: group.protocolName) : nil
             members.append(member.described(subscription: subscription ?? .empty, assignment: member.assignment))
         }
         return GroupDescription(
             group: id, refusal: nil, state: group.shownState, protocolType: group.protocolType ?? "",
-            protocolName: isStable ? group.protocolName ?? "" : "", generation: group.generation, members: members)
+            protocolName: isStable ? group.protocolName ?? "" : "", generation: group.generation, members: members,
+            principals: principals)
     }
 
     private func list(_ request: ListRequest) -> [ListedGroup] {

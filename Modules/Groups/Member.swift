@@ -22,6 +22,8 @@ struct Member: Sendable {
     /// True from the answer to its JoinGroup until its SyncGroup.
     var owesSync = false
     var sessionTimer: TimerHandle?
+    /// The names under which it sent its latest heartbeat. They are not stored.
+    var principals: [String] = []
 
     init(_ request: JoinRequest, id: MemberID) {
         self.id = id

@@ -97,6 +97,8 @@ public struct GroupDescription: Equatable, Sendable {
     public internal(set) var type = GroupType.classic
     /// Nil for a classic group.
     public internal(set) var modern: ModernDescription?
+    /// The names under which each member sent its latest heartbeat to this coordinator.
+    public internal(set) var principals: [MemberID: [String]] = [:]
 }
 
 public struct ListedGroup: Equatable, Sendable {

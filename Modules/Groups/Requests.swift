@@ -116,6 +116,8 @@ public struct HeartbeatRequest: Equatable, Sendable {
     public var group: GroupID
     public var generation: GenerationID
     public var member: MemberIdentity
+    /// The names under which the client logged in.
+    public var principals: [String] = []
 
     public init(group: GroupID, generation: GenerationID, member: MemberIdentity) {
         self.group = group

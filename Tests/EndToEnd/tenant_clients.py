@@ -43,6 +43,7 @@ class Team:
         wish = {"application": application.name, "operation": operation, "purpose": "Reports"}
         request = answered(application.team.account.post(f"topics/{topic}/access", wish), 202)["request"]
         answered(self.account.post(f"requests/{request}/approve"))
+        return request
 
 
 class Application:

@@ -135,6 +135,11 @@ def test_the_api_has_a_share_group_with_its_dead_letters_lineage_and_completenes
     assert "a member rejected the record" in json.dumps(letter)
     until(lambda: [one["groups"] for one in queue.team.get(f"topics/{queue.topic}/lineage")["consumers"]] == [[queue.group]], 120)
 
+    def writers():
+        return [(one["application"], one["records"]) for one in queue.team.get(f"topics/{queue.dead}/lineage")["producers"]]
+
+    until(lambda: writers() == [(queue.worker.name, 1)], 120)
+
     def fates():
         return [(one["group"], one["read"], one["missed"]) for one in queue.team.get(f"topics/{queue.topic}/completeness")["groups"]]
 
@@ -158,6 +163,41 @@ def test_a_share_group_is_replayed_and_deleted(portal):
     assert lag(portal, queue.group) == (8, 2, 0)
     assert queue.team.account.call("DELETE", f"groups/{queue.group}").ok
     assert queue.team.account.get(f"groups/{queue.group}").status_code == 404
+    # The settings have stayed, so the name becomes a share group again.
+    portal.node.myelin("group", "reset-offsets", queue.group, "--to", "4", "--topic", queue.topic, "--yes")
+    assert tool(portal, "group", "describe", queue.group)["groups"][0]["groupType"] == "share"
+    assert lag(portal, queue.group) == (4, 6, 0)
+
+
+def test_a_revoked_right_is_named_as_the_cause(portal):
+    owner, team = Team(portal, "owner"), Team(portal, "guest")
+    topic, dead = owner.topic("jobs"), owner.topic("failed", settings={ENABLE: "true"})
+    worker, group = team.application("worker"), f"{team.name}.workers"
+    reading, writing = owner.grant(worker, topic), owner.grant(worker, dead, "write")
+    until(lambda: configure(worker, group, {DEAD_LETTERS: dead}) is None)
+
+    def has_member():
+        assert not consumer.poll(0.05)
+        return team.account.get(f"groups/{group}").json().get("members")
+
+    def findings():
+        found = tool(portal, "doctor", "blocked-groups")["findings"]
+        return [finding["summary"] for finding in found if finding["subject"] == f"group {group}"]
+
+    with ShareConsumer(worker.config | {"group.id": group}) as consumer:
+        consumer.subscribe([topic])
+        until(has_member, 60)
+        assert findings() == [] and team.get(f"groups/{group}")["cause"] != "blocked"
+        reasons = []
+        for request, reason in [
+                (writing, f"its dead-letter topic '{dead}' may not be written by User:{worker.name}"),
+                (reading, f"User:{worker.name} may not read topic '{topic}'")]:
+            answered(owner.account.post(f"requests/{request}/revoke"))
+            reasons.append(f"Group {group} is blocked: {reason}.")
+            until(lambda: findings() == reasons)
+            assert reasons[-1] in portal.node.myelin("group", "lag", group).stdout
+        until(lambda: team.get(f"groups/{group}")["cause"] == "blocked")
+        assert f"'{dead}' may not be written" in team.get(f"groups/{group}")["explanation"]
 
 
 def test_a_group_on_its_way_to_the_consumer_protocol(portal, browser):

@@ -122,6 +122,7 @@ extension AdminService {
             access.keepDescribable(&response.groups, .group, \.groupID)
             for place in response.groups.indices where response.groups[place].error == nil {
                 access.keepDescribable(&response.groups[place].partitions, .topic, \.topic)
+                access.keepDescribable(&response.groups[place].obstacles, .topic, \.topic)
                 response.groups[place].sumUp()
             }
             return response

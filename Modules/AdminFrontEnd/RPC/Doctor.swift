@@ -31,6 +31,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     /// Checks all groups, not only idle ones. The name is kept because users alert on it.
     case groupLag = "idle-group-lag"
     case deadLetterTopics = "dead-letter-topics"
+    case blockedGroups = "blocked-groups"
     case clock = "clock"
     case settingsWithoutEffect = "settings-without-effect"
     case unknownVariables = "unknown-variables"
@@ -58,7 +59,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
-            .strayFolders, .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
+            .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
             .loginSettings, .registryLogin:
             false
         }
@@ -82,7 +83,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
             .unreachableBrokers, .underMinInSync:
             true
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
-            .groupLag, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
+            .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
             .deadLetterTopics:
             false
@@ -133,6 +134,7 @@ struct Doctor {
         case .strayFolders: strayFolders()
         case .groupLag: groupLag()
         case .deadLetterTopics: deadLetterTopics()
+        case .blockedGroups: blockedGroups()
         case .clock: clock()
         case .settingsWithoutEffect: settingsWithoutEffect()
         case .accessControl: accessControl()

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminProtocol
 internal import ControllerNode
 internal import Groups
 internal import Primitives
@@ -69,6 +70,8 @@ struct DoctorFacts: Sendable {
     var futureRecords: [FutureRecord] = []
     /// The lag of the groups that this broker coordinates.
     var lags: [(position: GroupPosition, lag: Lag)] = []
+    /// What keeps the members of those groups from their work.
+    var obstacles: [(group: GroupID, obstacle: Admin.GroupObstacle)] = []
     /// The state of the controller quorum, or nil if it was not requested.
     var quorum: Result<Controller.QuorumInfoResponse, SubmitRefusal>?
     /// The voters that this broker found to be silent or missing records.

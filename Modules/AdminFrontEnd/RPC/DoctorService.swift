@@ -31,7 +31,8 @@ extension AdminService {
         let own = checks.filter { !$0.isOfCluster }
         async let others =
             localOnly ? [:] : examinations(by: own, in: await image(), withinMilliseconds: milliseconds)
-        let facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
+        var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
+        if checks.contains(.blockedGroups) { facts.obstacles = await obstaclesHere() }
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -156,6 +157,7 @@ extension DoctorCheck {
         case .strayFolders: "Every folder belongs to a partition."
         case .groupLag: "No group is about to lose records that it has not read."
         case .deadLetterTopics: "Every dead-letter topic of a share group takes records."
+        case .blockedGroups: "No running group lacks a right or its dead-letter topic."
         case .clock: "No record is from the future."
         case .settingsWithoutEffect: "Every configured setting has an effect."
         case .unknownVariables: "Every variable names a setting."

@@ -22,6 +22,7 @@ struct GroupFacts: Sendable {
     let protocolName: String
     let generation: GenerationID
     let members: [MemberMetadata]
+    let principals: [MemberID: [String]]
 
     init(_ description: Groups.GroupDescription) {
         group = description.group
@@ -31,7 +32,7 @@ struct GroupFacts: Sendable {
         protocolType = description.protocolType
         protocolName = description.protocolName
         generation = description.generation
-        members = description.members
+        (members, principals) = (description.members, description.principals)
     }
 
     /// The description of a group in a cluster that has no `__consumer_offsets` yet.
@@ -43,7 +44,7 @@ struct GroupFacts: Sendable {
         protocolType = ""
         protocolName = ""
         generation = .none
-        members = []
+        (members, principals) = ([], [:])
     }
 }
 

@@ -70,11 +70,13 @@ extension AdminService {
             answers += await look(up: Array(questions[start...].prefix(Self.lagQuestionCountMax)))
         }
         let now = await ask { $1($0.wallClock) }
+        let obstacles: GroupObstacles = await ask { $1(GroupObstacles($0)) }
         return zip(groups, asked).map { group, asked in
             .with {
                 $0.groupID = group.group.rawValue
                 ($0.state, $0.groupType) = (group.state.rawValue, group.type.rawValue)
                 $0.partitions = asked.map { lag($0.partition, answers[$0.place], at: now) }
+                $0.obstacles = obstacles.of(group)
                 $0.sumUp()
             }
         }

@@ -52,6 +52,7 @@ extension ModernGroup {
     mutating func heartbeat(_ request: HeartbeatRequest, _ context: inout StepContext) throws(GroupRefusal) {
         let memberID = request.member.memberID
         _ = try classicMember(request.member, in: request.generation)
+        members[memberID]?.principals = request.principals
         let settings = settings(context)
         restartSession(of: memberID, settings, &context)
         assignIfDue(settings, &context)

@@ -10,6 +10,7 @@ extension ModernGroup {
     func description(in state: GroupState, _ context: StepContext) -> GroupDescription {
         var modern: [ModernDescription.Member] = []
         var classic: [MemberMetadata] = []
+        var principals: [MemberID: [String]] = [:]
         let settings = settings(context)
         cohorts.forEach { subscription, cohort in
             let topics = subscription.topics.sorted()
@@ -17,6 +18,7 @@ extension ModernGroup {
             for memberID in cohort.members {
                 guard let member = members[memberID] else { continue }
                 let profile = member.profile
+                principals[memberID] = member.principals
                 let assignment = context.cluster.byTopic(member.progress.assigned.map(\.partition))
                 modern.append(
                     ModernDescription.Member(
@@ -32,7 +34,8 @@ extension ModernGroup {
             group: id, refusal: nil, state: state, protocolType: protocolType, protocolName: assignor.rawValue,
             generation: GenerationID(header.epoch.rawValue), members: classic, type: type,
             modern: ModernDescription(
-                epoch: header.epoch, assignmentEpoch: header.assignmentEpoch, assignor: assignor, members: modern))
+                epoch: header.epoch, assignmentEpoch: header.assignmentEpoch, assignor: assignor, members: modern),
+            principals: principals)
     }
 
     /// Traps if two members hold one partition, or if what is derived from the members disagrees with them.

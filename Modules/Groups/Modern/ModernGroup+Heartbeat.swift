@@ -21,6 +21,7 @@ extension ModernGroup {
         }
         profile.update(from: request)
         try admit(memberID, as: profile, &context)
+        members[memberID]?.principals = request.principals
 
         let settings = settings(context)
         let before = members[memberID]?.progress.assigned

@@ -12,6 +12,8 @@ struct ModernMember: Sendable {
     /// Set if the member did not list the partitions that it is giving up even before it was told to. Its client may
     /// see no change to confirm, so from this moment on any heartbeat counts as the confirmation.
     var silenceConfirmsAt: Instant?
+    /// The names under which it sent its latest heartbeat. They are not stored.
+    var principals: [String] = []
 
     /// Whether this static member has left and means to return. Its partitions are kept until its session ends.
     var isAway: Bool { progress.epoch == .leavingStatic }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import ClusterSecurity
 internal import Groups
 internal import KafkaProtocol
 internal import Primitives
@@ -7,10 +8,11 @@ internal import Shard
 
 extension BrokerShard {
     func heartbeat(_ request: KafkaProtocol.HeartbeatRequest, _ context: RequestContext) {
-        let heartbeat = Groups.HeartbeatRequest(
+        var heartbeat = Groups.HeartbeatRequest(
             group: GroupID(request.groupID), generation: GenerationID(request.generationID),
             member: MemberIdentity(
                 MemberID(request.memberID), instanceID: request.groupInstanceID.map { GroupInstanceID($0) }))
+        heartbeat.principals = context.connection.client.principals
         askGroup(heartbeat.group, .heartbeat(heartbeat)) { [self] reply in
             guard case .heartbeat(let refusal) = reply else {
                 preconditionFailure("a heartbeat was answered with \(reply)")

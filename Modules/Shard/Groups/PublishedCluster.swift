@@ -60,7 +60,7 @@ extension ClientIdentity {
         node.map { [$0.rawValue] } ?? [principal, alias].compactMap { $0?.description }
     }
 
-    fileprivate init?(principals: [String], host: String) {
+    package init?(principals: [String], host: String) {
         guard let first = principals.first else { return nil }
         let role = NodeRole(rawValue: first)
         guard let principal = role == nil ? Principal(parsing: first) : .anonymous else { return nil }

@@ -38,6 +38,8 @@ package struct GroupStatus: Sendable {
     /// The settings that the group has for itself.
     package var settings: [String: String] = [:]
     package var members: [Member]
+    /// For each topic that the members may not read or cannot write their dead letters to, the reason and the remedy.
+    package var obstacles: [String: String] = [:]
     /// Sorted by name.
     package var topics: [TopicLag]
     package var seenAt: Timestamp
@@ -71,6 +73,7 @@ package struct GroupStatus: Sendable {
     package func limited(to names: Set<String>) -> GroupStatus {
         var status = self
         status.settings = [:]
+        status.obstacles = obstacles.filter { names.contains($0.key) }
         status.topics = topics.filter { names.contains($0.name) }
         status.members = members.map { member in
             Member(id: "", clientID: "", host: "", assignment: member.assignment.filter { names.contains($0.key) })

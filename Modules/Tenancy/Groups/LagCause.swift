@@ -8,6 +8,8 @@ package enum LagCause: Hashable, Sendable {
     /// The group has committed nothing, or the leaders of its partitions do not answer.
     case unknown
     case stopped
+    /// Its members lack a right, or its dead-letter topic takes no letters.
+    case blocked(explanation: String)
     case rebalancing
     /// Members are running, but commit nothing in this partition.
     case stuck(topic: String, partition: Int32)
@@ -26,8 +28,10 @@ package enum LagCause: Hashable, Sendable {
         let isCommittingAlone = group.advancedAloneAt.map {
             group.seenAt.rawValue - $0.rawValue < GroupStatus.movingMilliseconds
         }
-        // In the other types of group, members go on reading while partitions move.
-        if ["PreparingRebalance", "CompletingRebalance"].contains(group.state) {
+        if let obstacle = group.obstacles.min(by: { $0.key < $1.key }) {
+            self = .blocked(explanation: obstacle.value)
+        } else if ["PreparingRebalance", "CompletingRebalance"].contains(group.state) {
+            // In the other types of group, members go on reading while partitions move.
             self = .rebalancing
         } else if group.lag == 0 {
             let partitions = group.partitions
@@ -72,7 +76,7 @@ package enum LagCause: Hashable, Sendable {
     /// Whether the lag will stay or grow unless somebody acts.
     package var needsAttention: Bool {
         switch self {
-        case .stopped, .stuck, .hotPartition, .slowerThanWriters: true
+        case .stopped, .blocked, .stuck, .hotPartition, .slowerThanWriters: true
         case .upToDate, .unknown, .rebalancing, .catchingUp, .behind: false
         }
     }
@@ -83,6 +87,7 @@ package enum LagCause: Hashable, Sendable {
         case .upToDate: "up to date"
         case .unknown: "unknown"
         case .stopped: "stopped"
+        case .blocked: "blocked"
         case .rebalancing: "rebalancing"
         case .stuck: "stuck"
         case .hotPartition: "hot partition"
@@ -98,6 +103,7 @@ package enum LagCause: Hashable, Sendable {
         case .upToDate: "It keeps up with the writers."
         case .unknown: "Its lag is not known: it has committed nothing, or a partition has no leader."
         case .stopped: "It has stopped: records are waiting, and no consumer is running."
+        case .blocked(let explanation): "It is blocked: \(explanation)"
         case .rebalancing:
             "It is rebalancing: a consumer has joined or left. If this lasts, look for one that restarts, or that "
                 + "takes longer than max.poll.interval.ms for a batch."

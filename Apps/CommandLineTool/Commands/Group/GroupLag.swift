@@ -49,11 +49,11 @@ struct GroupLagReport: Report {
 
     func lines(on terminal: Terminal) -> [String] {
         guard !groups.isEmpty else { return ["no groups"] }
-        guard showsPartitions else { return summary.lines(on: terminal) }
+        guard showsPartitions else { return summary.lines(on: terminal) + groups.flatMap(\.obstacleLines) }
         return groups.succeeded.enumerated().flatMap { index, group in
             (index == 0 ? [] : [""])
                 + ["\(TextStyle.bold.applied(to: group.groupID.printable, on: terminal))  \(group.state.printable)"]
-                + table(group).lines(on: terminal) + group.leftOut.map { "and \($0)" }
+                + table(group).lines(on: terminal) + group.leftOut.map { "and \($0)" } + group.obstacleLines
         }
     }
 
@@ -108,6 +108,10 @@ extension Admin.GroupLag {
     fileprivate var knownRecordLag: Int64? { recordLag < 0 ? nil : recordLag }
     fileprivate var knownTimeLag: Int64? { timeLagMilliseconds < 0 ? nil : timeLagMilliseconds }
 
+    fileprivate var obstacleLines: [String] {
+        obstacles.map { "Group \(groupID) is blocked: \($0.reason). \($0.remedy)".printable }
+    }
+
     /// What the total does not count.
     fileprivate var leftOut: [String] {
         let (partitions, records) = uncommitted
@@ -128,9 +132,15 @@ extension Admin.GroupLag {
             "uncommittedPartitionCount": .integer(Int64(uncommitted.partitionCount)),
             "uncommittedRecordCount": .integer(uncommitted.recordCount),
             "unansweredPartitionCount": .integer(Int64(unansweredPartitionCount)),
-            "partitions": .array(partitions.map(\.document)),
+            "partitions": .array(partitions.map(\.document)), "obstacles": .array(obstacles.map(\.document)),
             "error": .error(error),
         ]
+    }
+}
+
+extension Admin.GroupObstacle {
+    fileprivate var document: JSONValue {
+        ["topic": .string(topic), "reason": .string(reason), "remedy": .string(remedy)]
     }
 }
 

@@ -95,6 +95,7 @@ extension GroupStatus {
             topics: topics.sorted { $0.name < $1.name }, at: now)
         kind = Kind(rawValue: group.groupType) ?? .classic
         for config in group.configs { settings[config.name] = config.value }
+        for obstacle in lag.obstacles { obstacles[obstacle.topic] = "\(obstacle.reason). \(obstacle.remedy)" }
     }
 }
 
