@@ -15,6 +15,8 @@ public struct GarbageQueue: Sendable {
     public var graceMilliseconds: Int64
     private var waiting = Deque<(path: String, since: Instant)>()
     private var paths: Set<String> = []
+    /// When the latest round of deletions took all that was due.
+    private var lastRound: Instant?
     /// When objects that nobody knows of may last have been made, or when the latest sweep began.
     private var sweepBase: Instant
     /// How many sweeps have begun since such objects may last have been made.
@@ -35,15 +37,20 @@ public struct GarbageQueue: Sendable {
         }
     }
 
-    /// Whether the grace of the oldest object has passed.
+    /// Whether a round of deletions is due. Each costs a listing, so rounds are a grace apart unless objects are left.
     public func hasDue(at now: Instant) -> Bool {
-        waiting.first.map { $0.since.advanced(byMilliseconds: graceMilliseconds) <= now } ?? false
+        hasPassed(waiting.first?.since, at: now) && (lastRound == nil || hasPassed(lastRound, at: now))
+    }
+
+    private func hasPassed(_ since: Instant?, at now: Instant) -> Bool {
+        since.map { $0.advanced(byMilliseconds: graceMilliseconds) <= now } ?? false
     }
 
     /// Removes and returns the oldest objects whose grace has passed.
     public mutating func takeDue(countMax: Int, at now: Instant) -> [String] {
         var due: [String] = []
         while due.count < countMax, hasDue(at: now) { due.append(waiting.removeFirst().path) }
+        if !due.isEmpty, !hasDue(at: now) { lastRound = now }
         paths.subtract(due)
         return due
     }

@@ -73,7 +73,7 @@ struct DecisionTests {
         var queue = GarbageQueue(graceMilliseconds: 10_000, at: time(0))
         queue.add(["a", "b"], at: time(0))
         queue.add(["a", "c"], at: time(5))
-        let taken = [9, 10, 14, 15].map { queue.takeDue(countMax: 10, at: time($0)) }
+        let taken = [9, 10, 19, 20].map { queue.takeDue(countMax: 10, at: time($0)) }
         #expect(taken == [[], ["a", "b"], [], ["c"]])
 
         var sweeps: [Int64] = []

@@ -113,6 +113,8 @@ package final class TierLeader {
     func dueChore() -> Work? {
         if isReviewDue { return .review }
         if pendingSwap != nil { return .swap }
+        // What closes a gap may be among the objects that no manifest names.
+        guard uploadStart >= partition.log.logStartOffset else { return nil }
         // Garbage and uploads take turns, since there may be no end of either.
         if awaitsUpload, lastWork == .collect || lastWork == .sweep, !shard.tierWriter.isThrottled { return nil }
         if garbage.hasDue(at: shard.now) { return .collect }
