@@ -269,6 +269,7 @@ extension BrokerShard {
         for coordinatorDriver in groups.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
         for coordinatorDriver in transactions.sorted(by: { $0.key < $1.key }).map(\.value) { coordinatorDriver.stop() }
         for partition in partitions.values { partition.wakeWatchers() }
+        tierWriter.drain()
     }
 
     /// Drops all pending callbacks after the loop has ended. This releases what they retain, including this shard.

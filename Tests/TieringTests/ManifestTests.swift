@@ -128,7 +128,7 @@ struct ManifestTests {
         #expect(draft.replaced.map(\.offset.rawValue) == [10, 20, 0])
     }
 
-    @Test("with a million pieces a commit writes one object of 64 KB")
+    @Test("with a million pieces a commit writes one object of about 60 KB")
     func millionPieces() throws {
         var draft = ManifestDraft(after: Manifest(of: outline, at: .zero))
         draft.append((0..<1_000_000).map { entry($0..<$0 + 1) }, epochs: [])

@@ -59,7 +59,7 @@ extension TierLeader {
     }
 
     private func add(_ request: Request) {
-        guard isActive else { return request.reply(.failure(.notLeader)) }
+        guard isActive, !shard.isDraining else { return request.reply(.failure(.notLeader)) }
         requests.append(request)
         answerFulfilledRequests()
         shard.tierWriter.consider(self)

@@ -72,6 +72,11 @@ package final class TierWriter {
 
     func forget(_ id: PartitionID) { leaders.removeValue(forKey: id)?.stop() }
 
+    /// Fails the waiting requests, because a shard that is stopping begins no more turns.
+    func drain() {
+        for id in leaders.keys.sorted() { leaders[id]?.answerRequests { _ in .failure(.notLeader) } }
+    }
+
     func abandon() { (leaders, uploads, chores, unsent) = ([:], [], [], []) }
 
     /// How far retention may remove the local segments of a replica.
