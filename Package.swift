@@ -323,9 +323,9 @@ let testSupport: [Target] = [
         "SimulatedCluster", in: "Tests", .on,
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "StorageEngine",
-            "Consensus", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "ShareGroups",
-            "Transactions", "Transport", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "AdminFrontEnd",
-            "Simulation",
+            "Consensus", "Settings", "Metadata", "ClusterControl", "Replication", "Groups", "ShareGroups", "Tiering",
+            "Transactions", "Transport", "ObjectStorage", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd",
+            "AdminFrontEnd", "Simulation",
         ]),
     library("Simulation", in: "Tests", .on, ["Primitives", "StorageEngine"]),
     library(

@@ -448,6 +448,37 @@ def jump_clock(run):
     return f"clock of {role} {number}: {', '.join(jumps)}"
 
 
+# MARK: The object store
+
+def store_away(run) -> str:
+    """A leader changes in the middle, so that its successor begins without the store."""
+    seconds = 600 if run.is_long else 10
+    with run.bucket.failing("away"):
+        time.sleep(seconds / 2)
+        text = kill_leader(run)
+        time.sleep(seconds / 2)
+    return f"the object store away for {seconds} s, and {text}"
+
+
+def store_misbehaves(run) -> str:
+    """The requests that hang take effect after their leader is gone."""
+    fault = run.chance.choice(["hangs", "loses answers", "refuses", "full"])
+    with run.bucket.failing(fault):
+        time.sleep(run.chance.uniform(2, 5))
+        text = kill_leader(run)
+    return f"the object store's fault '{fault}', and {text}"
+
+
+def until_tiered(run) -> None:
+    """No broker has the first records any more, so the last reader gets them from the store."""
+    def is_freed(node: dict, partition: int) -> bool:
+        return all(int(path.stem) > 0 for path in clients.segments(Path(node["data"]), run.topic, partition))
+    run.cluster.myelin("tier", "flush", run.topic)
+    run.cluster.until("every replica has freed its first segment", lambda: all(
+        is_freed(node, partition) for node in run.cluster.nodes("broker") for partition in range(run.partitions)), 60)
+    run.cluster.myelin("tier", "verify", run.topic)
+
+
 # MARK: Membership
 
 def grow_and_shrink(run):

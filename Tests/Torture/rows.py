@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 import faults
 
-ALWAYS, IN_TURN = "always", "in turn"
+ALWAYS, IN_TURN, NEVER = "always", "in turn", "never"
 
 
 @dataclass
@@ -27,7 +27,9 @@ class Row:
     # Anomalies that must be found, in a row that proves the checker; nothing else is judged in it.
     expected: frozenset = frozenset()
     replicas: int = 3
-    # In continuous integration: ALWAYS, or IN_TURN (some of these each time).
+    # Of the topic. With `remote.storage.enable`, the cluster gets a bucket of an S3 server.
+    topic_settings: dict = field(default_factory=dict)
+    # In continuous integration: ALWAYS, IN_TURN (some of these each time), or NEVER.
     ci: str = IN_TURN
 
 
@@ -56,6 +58,10 @@ ROWS = [
     Row("encrypt", [faults.encrypt], gap_max=1),
     Row("membership", [faults.grow_and_shrink, faults.move_replicas], gap_max=3, faults_min=2),
     Row("clock", [faults.jump_clock], gap_max=3, clocks=True, faults_min=2),
+    Row("tier", [faults.kill_leader, faults.kill_leader_and_controller, faults.store_away, faults.store_misbehaves],
+        gap_max=5, faults_min=4, until=[faults.until_tiered], ci=NEVER,
+        topic_settings={"remote.storage.enable": "true", "local.retention.ms": "2000", "file.delete.delay.ms": "1000",
+                        "myelin.tier.piece.bytes": "32768"}),
     # A cluster that loses what it acknowledged, because its one copy is cut off: the checker must say so.
     Row("canary", [faults.lose_the_only_copy], gap_max=None, faults_min=1, replicas=1,
         # The journal would put back what was cut off.

@@ -22,7 +22,9 @@ extension BrokersScene: CopyingScene {
 
     var unsettled: String? {
         for reader in stableReaders {
-            guard let end = leadingReplica(of: reader.partition)?.log.writtenOffset, reader.next >= end else {
+            guard let end = leadingReplica(of: reader.partition)?.log.writtenOffset, reader.next >= end,
+                !reader.isRereading
+            else {
                 return "a reader of \(reader.partition) is at \(reader.next)"
             }
         }
@@ -51,7 +53,7 @@ extension BrokersScene {
         }
     }
 
-    private func id(of partition: TopicPartition) -> PartitionID? {
+    func id(of partition: TopicPartition) -> PartitionID? {
         image.topic(named: partition.topic).map { PartitionID(topic: $0.id, index: partition.partition) }
     }
 

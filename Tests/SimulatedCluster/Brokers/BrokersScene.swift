@@ -62,6 +62,9 @@ package final class BrokersScene: Scene, ControllerHost {
     private var members: [GroupMember] = []
     private var transactions: TransactionWorkload?
     private var queues: QueueWorkload?
+    private(set) var tier: TierWorkload?
+    /// Whether the readers have been sent back to the start, after the tier has taken all records.
+    private var hasRewound = false
     var stableReaders: [KafkaStableReader] = []
     private var producerIDs: Set<ProducerID> = []
     private var audit: LogAudit?
@@ -79,9 +82,10 @@ package final class BrokersScene: Scene, ControllerHost {
         inFlightByteCountMax = world.streams.workload.pick([1, 10_000, 1 << 20])
         valueByteCountMax = world.streams.workload.pick([300, 300, 300, 50_000])
         partitionCount = Int32(world.streams.workload.number(in: 1...3))
-        // Compaction leaves the active segment alone, so it needs segments that roll.
+        // Compaction and the tier leave the active segment alone, so they need segments that roll.
         let compacts = world.options.workloads.contains(.compaction)
-        segmentMilliseconds = world.streams.workload.pick([500, 5_000, compacts ? 2_000 : 3_600_000])
+        let tiers = world.options.workloads.contains(.tier)
+        segmentMilliseconds = world.streams.workload.pick([500, 5_000, compacts || tiers ? 2_000 : 3_600_000])
         // A move may leave the only whole replica behind, and the others may have removed what a repair needs.
         let mayDamage =
             !world.options.faults.contains(.reassignment)
@@ -109,10 +113,11 @@ package final class BrokersScene: Scene, ControllerHost {
                 "log.cleaner.backoff.ms": "1000",
                 "log.cleaner.min.cleanable.ratio": "0.3",
                 "log.segment.delete.delay.ms": "2000",
-            ], limits: RaftLimits())
+            ].merging(tiers ? TierWorkload.flags : [:]) { $1 }, limits: RaftLimits())
         quorum.host = self
         if has(.transactions) { transactions = TransactionWorkload(scene: self) }
         if has(.queues) { queues = QueueWorkload(scene: self) }
+        if tiers { tier = TierWorkload(scene: self) }
         for id in ids { addMachine(id) }
     }
 
@@ -170,6 +175,7 @@ package final class BrokersScene: Scene, ControllerHost {
     func published(_ image: MetadataImage, upTo end: Offset, by controller: SimulatedController) {
         metadata.published(image, upTo: end, by: controller.process.address)
         guard end > imageEnd else { return }
+        tier?.published(image)
         for id in partitions {
             guard let partition = image.partition(id), partition != self.image.partition(id) else { continue }
             for node in replicas(of: id) where !partition.replicas.contains(node) { durability.release(id, at: node) }
@@ -187,7 +193,7 @@ package final class BrokersScene: Scene, ControllerHost {
     }
 
     /// Has the active controller do something, if there is one.
-    private func submit<Command: ControllerCommand>(_ command: Command) -> Bool {
+    func submit<Command: ControllerCommand>(_ command: Command) -> Bool {
         guard let leader = quorum.leader else { return false }
         leader.process.run {
             leader.controller.submit(command) { _ in }
@@ -205,11 +211,13 @@ package final class BrokersScene: Scene, ControllerHost {
         if diskFailureCounts.updateValue(failureCount, forKey: broker.id) ?? 0 < failureCount {
             mayCutPowerSoon(of: machine(of: broker))
         }
-        for partition in shard.partitions.values where partition.topic == Self.topic {
+        for partition in shard.partitions.values {
+            tier?.observe(partition, at: broker.process.address)
+            guard partition.topic == Self.topic else { continue }
             durability.observe(partition, at: broker)
             guard Int(partition.id.index.rawValue) < histories.count else { continue }
             let history = history(of: partition.id.index)
-            history.starts(at: partition.log.logStartOffset, on: broker.process.address)
+            if tier == nil { history.starts(at: partition.log.logStartOffset, on: broker.process.address) }
             guard partition.isLeader else { continue }
             history.starts(at: partition.log.logStartOffset, in: partition.leaderEpoch)
             history.leads(
@@ -228,6 +236,8 @@ package final class BrokersScene: Scene, ControllerHost {
     }
 
     func stopped(_ broker: SimulatedBroker) { machine(of: broker).kill() }
+
+    func kill(_ id: NodeID) { brokerMachines[Int(id.rawValue) - 1].kill() }
 
     func log(of process: SimulatedProcess) -> EventLog {
         guard getenv("MYELIN_SIMULATION_LOG") != nil else { return .silent }
@@ -271,6 +281,7 @@ package final class BrokersScene: Scene, ControllerHost {
         for member in members { member.work() }
         transactions?.begin()
         queues?.begin(partitions)
+        tier?.begin()
     }
 
     /// What operators do: they make the topic, start what must be started anew, and restart brokers in order.
@@ -310,7 +321,8 @@ package final class BrokersScene: Scene, ControllerHost {
                 name: TransactionWorkload.topic, partitionCount: Int32($0.outputs.count), replicationFactor: 3,
                 configs: configs)
         }
-        _ = submit(CreateTopics([output, queues?.deadLetterTopic([anyTime]), input].compactMap(\.self)))
+        let topics = [output, queues?.deadLetterTopic([anyTime]), input].compactMap(\.self)
+        _ = submit(CreateTopics(tier?.tiering(topics) ?? topics))
     }
 
     // MARK: Faults
@@ -323,6 +335,9 @@ package final class BrokersScene: Scene, ControllerHost {
         case .membershipChange: return quorum.disturb(with: fault)
         case .reassignment: return reassign()
         case .bitRot, .misdirectedWrite: return damage(with: fault)
+        case .storeOutage:
+            tier?.store.beginOutage()
+            return true
         case .shortenedFile:
             // When nothing is lost by it, which is not at every moment.
             isShortening = victim != nil
@@ -427,6 +442,11 @@ package final class BrokersScene: Scene, ControllerHost {
             audit = nil
             return false
         }
+        if tier != nil, !hasRewound {
+            hasRewound = true
+            for reader in readers.filter({ $0.process.address.number % 2 == 1 }) + stableReaders { reader.rewind() }
+            return false
+        }
         let audit =
             audit
             ?? LogAudit(of: partitions.flatMap { id in replicas(of: id).map { (id, $0) } }, in: self)
@@ -456,14 +476,14 @@ package final class BrokersScene: Scene, ControllerHost {
         }
     }
 
-    /// What the group has yet to commit, or the transactions to copy.
+    /// What the group has yet to commit, or another workload to do.
     private var unfinishedWorkload: String? {
         guard !histories.isEmpty else { return nil }
         let behind = partitionIndexes.filter { groupChecker.committedEnd(of: $0) != history(of: $0).end }
         guard members.isEmpty || behind.isEmpty else {
             return "\(behind) not committed by \(members.map(\.description))"
         }
-        return transactions?.missing ?? queues?.missing
+        return transactions?.missing ?? queues?.missing ?? tier?.missing
     }
 
     package var whatIsMissing: String {
@@ -481,18 +501,19 @@ package final class BrokersScene: Scene, ControllerHost {
         let clients = producers.filter { !$0.isDone }.map(\.missing) + readers.filter { !$0.isDone }.map(\.missing)
         return
             "\(states.joined(separator: "; ")); not serving: \(down); \(clients); audit: \(audit?.missing ?? "not begun"); "
-            + "\(unfinishedWorkload ?? "workloads done"); controllers: \(quorum.running.map(\.description))"
+            + "\(unfinishedWorkload ?? "workloads done") \(tier?.garbageExamples ?? []); controllers: \(quorum.running.map(\.description))"
     }
 
     package func end() {
         quorum.end()
         (brokers, producers, readers, audit) = ([:], [], [], nil)
-        (trimmers, members, transactions, stableReaders, queues) = ([], [], nil, [], nil)
+        (trimmers, members, transactions, stableReaders, queues, tier) = ([], [], nil, [], nil, nil)
     }
 
     package func checkHistory() {
         for history in histories { history.checkHistory() }
         transactions?.checkHistory()
         queues?.checkHistory()
+        tier?.checkHistory()
     }
 }

@@ -38,6 +38,18 @@ extension ProduceRequest {
     }
 }
 
+extension FetchRequest {
+    /// Waits a little for the first batch.
+    init(_ partition: TopicPartition, from offset: Offset, byteCountMax: Int32) {
+        self.init()
+        var (topic, wanted) = (FetchTopic(), FetchPartition())
+        (wanted.partition, wanted.fetchOffset) = (partition.partition.rawValue, offset.rawValue)
+        wanted.partitionMaxBytes = byteCountMax
+        (topic.topic, topic.partitions) = (partition.topic, [wanted])
+        (maxBytes, minBytes, maxWaitMs, topics) = (1 << 20, 1, 300, [topic])
+    }
+}
+
 extension KafkaProtocol.OffsetFetchRequest {
     /// For version 7, which names one group.
     init(_ group: GroupID, partitions: [TopicPartition]) {

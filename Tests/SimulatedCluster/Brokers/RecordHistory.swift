@@ -118,7 +118,17 @@ final class RecordHistory {
         if start == offset { world.tally.reach(.logTrimmed) }
     }
 
-    /// A replica, leading or not, has the records from `start` on.
+    /// A manifest with these offsets was committed.
+    func tiers(_ offsets: Range<Offset>) {
+        world.check(
+            offsets.lowerBound <= deletableEnd, "only what a client deleted is gone",
+            "\(name): the tier starts at \(offsets.lowerBound), and \(deletableEnd) was asked for")
+        world.check(
+            offsets.upperBound <= committedEnd, "only what is committed is tiered",
+            "\(name): the tier ends at \(offsets.upperBound), and \(committedEnd) is committed")
+    }
+
+    /// A replica, leading or not, serves the records from `start` on.
     func starts(at start: Offset, on node: NodeAddress) {
         world.check(
             start <= deletableEnd, "only what a client deleted is gone",

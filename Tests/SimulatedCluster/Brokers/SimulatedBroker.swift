@@ -49,16 +49,21 @@ final class SimulatedBroker {
         let previous = try CleanShutdown.proof(on: disk)
         _ = try StorageEngine.Journal.replay(on: disk)
         let settings = scene.settings
+        let store = scene.tier.map {
+            NodeStore(
+                location: TierWorkload.location, worker: SimulatedStoreWorker(of: process, in: scene, to: $0.store))
+        }
         let identity = BrokerIdentity(
             id: id, clusterID: ControllerQuorum.cluster.text, incarnation: .random(using: &entropy),
             rack: "rack\(id)", shardCount: scene.shardCount, dataDirectory: "simulated", hasAdvertisedListeners: true,
-            settings: settings, stoppedInOrder: previous != nil)
+            settings: settings, stoppedInOrder: previous != nil, store: store)
         registration = RegisterBroker(
             id: id, incarnation: identity.incarnation,
             listeners: [
                 BrokerListener(
                     name: "PLAINTEXT", host: "broker", port: UInt16(id.rawValue), securityProtocol: .plaintext)
-            ], rack: identity.rack, cluster: folder.clusterID, directory: folder.directory, previousEpoch: previous)
+            ], rack: identity.rack, cluster: folder.clusterID, directory: folder.directory, previousEpoch: previous,
+            store: store?.location)
         shared = SharedDisk(disk, shardCount: scene.shardCount)
         let limits = BrokerLimits(settings)
         let kafka = KafkaService.Shared()
@@ -68,6 +73,7 @@ final class SimulatedBroker {
                 index: index, node: identity, limits: limits, disk: view, driver: lanes[index],
                 entropy: entropy.split(), logger: scene.log(of: process))
             KafkaService.serve(on: shard, shared: kafka)
+            if store != nil { shard.tierWriter.pagePieceCountMax = 6 }
             lanes[index].shard = shard
         }
         let controllerConnection = SimulatedControllerConnection(process: process, quorum: scene.quorum) {

@@ -15,7 +15,8 @@ final class GroupHost {
     private var lastToken: Int64 = 0
     private var effects: [Effect] = []
     /// Appends that the log has not answered.
-    private var open: Set<AppendTicket> = []
+    private var open: [AppendTicket: [GroupRecord]] = [:]
+    private var saved: SavedGroupChecker
     private var replay: LogReplay?
     private(set) var isLoaded = false
     /// The size of the mixed group's topics, as the coordinator knows it.
@@ -30,6 +31,7 @@ final class GroupHost {
         limits.sessionTimeoutMillisecondsMin = 100
         limits.initialRebalanceDelayMilliseconds = 200
         coordinator = GroupCoordinator(limits: limits, entropy: broker.world.streams.process.split())
+        saved = SavedGroupChecker(limits: limits)
         load()
     }
 
@@ -60,6 +62,9 @@ final class GroupHost {
     /// Does what is due.
     func tick() {
         followTopics()
+        if isLoaded, open.isEmpty, let cluster = broker.scene.mixedGroup?.cluster {
+            saved.compare(with: coordinator, in: cluster, at: broker.process)
+        }
         guard isLoaded, let deadline = coordinator.nextDeadline, deadline <= broker.process.now else {
             return
         }
@@ -100,7 +105,10 @@ final class GroupHost {
             guard let marker = EndTransactionMarker(batch) else { return }
             return coordinator.replayEnd(of: producer, committed: marker.outcome == .committed)
         }
-        for record in try records(of: batch) { coordinator.replay(record, in: producer) }
+        for record in try records(of: batch) {
+            coordinator.replay(record, in: producer)
+            saved.loaded(record)
+        }
     }
 
     private func records(of batch: Batch) throws -> [GroupRecord] {
@@ -140,7 +148,7 @@ final class GroupHost {
             let encoded = record.encoded()
             builder.append(timestamp: broker.process.wallClock, key: encoded.key, value: encoded.value)
         }
-        open.insert(ticket)
+        open[ticket] = records
         partition.produce(builder.build(using: compressor)) { [weak self] answer in
             self?.answered(ticket, answer.appendFailure)
         }
@@ -148,7 +156,8 @@ final class GroupHost {
     }
 
     private func answered(_ ticket: AppendTicket, _ failure: AppendFailure?) {
-        guard open.remove(ticket) != nil else { return }
+        guard let records = open.removeValue(forKey: ticket) else { return }
+        saved.answered(records, failure)
         step(failure.map { .appendFailed(ticket, $0) } ?? .appended(ticket))
     }
 }

@@ -56,7 +56,11 @@ final class MixedMember {
             return process.pause(for: world.streams.workload.span(.milliseconds(100), .seconds(6)))
         }
         guard port.connect(), awaited == nil else { return }
-        if world.isDisturbed, world.streams.workload.chance(1, in: 40) { return stop() }
+        if world.isDisturbed, world.streams.workload.chance(1, in: 40) {
+            stop()
+            // So that its next life also meets the others in the middle of the rebalance that this one has caused.
+            return process.pause(for: world.streams.workload.span(0, .seconds(2)))
+        }
         if !owned.isSubset(of: assigned), world.streams.workload.chance(1, in: 3) {
             release(owned.subtracting(assigned))
             joinedPartitionCount = nil

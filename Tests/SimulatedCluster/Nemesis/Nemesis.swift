@@ -55,9 +55,10 @@ package final class Nemesis {
         case .slowDisk, .synchronizeError, .inputOutputError, .fullDisk:
             guard let machine = running(&entropy) else { return }
             disturbDisk(of: machine, fault, &entropy)
-        case .membershipChange, .leadershipTransfer, .reassignment, .bitRot, .misdirectedWrite, .shortenedFile:
+        case .membershipChange, .leadershipTransfer, .reassignment, .bitRot, .misdirectedWrite, .shortenedFile,
+            .storeOutage:
             if target.disturb(with: fault) { world.tally[fault] += 1 }
-        case .loss, .duplication, .halfOpen, .buggify: break
+        case .loss, .duplication, .halfOpen, .buggify, .storeLostAnswer, .storeLateWrite, .storeBitFlip: break
         }
     }
 

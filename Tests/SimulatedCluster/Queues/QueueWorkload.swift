@@ -12,7 +12,7 @@ import StorageEngine
 /// A share group that works through the topic of the scene `brokers`, and a reader of its dead letters.
 final class QueueWorkload {
     static let group = "workers"
-    private static let letters = TopicPartition(topic: "payments.dead", partition: PartitionIndex(0))
+    static let letters = TopicPartition(topic: "payments.dead", partition: PartitionIndex(0))
 
     private unowned let scene: BrokersScene
     private let deliveryCountMax: Int16

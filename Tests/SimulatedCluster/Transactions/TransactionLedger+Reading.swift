@@ -7,10 +7,12 @@ extension TransactionLedger {
     /// Takes the batches of a `read_committed` fetch as clients do: an aborted transaction begins with its first offset
     /// and ends with its marker.
     ///
-    /// - Parameter observe: Called for each batch with records.
+    /// - Parameters:
+    ///   - start: The reader has had the batches before it already.
+    ///   - observe: Called for each batch with records.
     /// - Returns: The offset after the last batch.
     func read(
-        _ bytes: SharedBytes, aborted: [(firstOffset: Offset, producer: ProducerID)],
+        _ bytes: SharedBytes, aborted: [(firstOffset: Offset, producer: ProducerID)], showingFrom start: Offset = .zero,
         observe: (BatchHeader, _ isVisible: Bool) -> Void
     ) -> Offset {
         var coming = aborted.sorted { $0 < $1 }[...]
@@ -29,7 +31,7 @@ extension TransactionLedger {
                 } else if !header.isEmpty {
                     let isVisible = !header.isTransactional || !passedOver.contains(header.producerID)
                     observe(header, isVisible)
-                    if isVisible { try show(batch) }
+                    if isVisible, header.baseOffset >= start { try show(batch) }
                 }
                 end = header.nextOffset
             }

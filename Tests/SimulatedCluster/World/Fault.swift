@@ -40,6 +40,14 @@ package enum Fault: String, CaseIterable, Sendable {
     case reassignment
     /// The code itself does what is allowed and rare: see `World.buggify`.
     case buggify
+    /// The object store fails every request for a while.
+    case storeOutage
+    /// The store does what it was asked, and the caller's deadline passes without an answer.
+    case storeLostAnswer
+    /// A PUT or DELETE takes effect long after the caller has given it up.
+    case storeLateWrite
+    /// A bit of what a GET returns is wrong; the object is whole.
+    case storeBitFlip
 }
 
 /// How often each fault was reached, and what it did. A run that reaches too little proves nothing and fails.
@@ -71,6 +79,9 @@ package struct FaultTally: Sendable, Equatable {
 }
 
 extension Fault {
+    /// The faults that only runs with the workload `tier` have.
+    static let ofStore: [Fault] = [.storeOutage, .storeLostAnswer, .storeLateWrite, .storeBitFlip]
+
     private static let places = Dictionary(uniqueKeysWithValues: zip(allCases, allCases.indices))
 
     fileprivate static func place(of fault: Fault) -> Int { places[fault, default: 0] }
@@ -82,7 +93,8 @@ extension Fault {
         switch self {
         case .loss, .duplication, .buggify: 100
         case .halfOpen, .fullDisk, .synchronizeError, .inputOutputError, .bitRot, .misdirectedWrite, .reassignment: 5
-        case .shortenedFile: 1
+        case .shortenedFile, .storeOutage: 1
+        case .storeLostAnswer, .storeLateWrite, .storeBitFlip: 5
         default: 20
         }
     }

@@ -43,7 +43,7 @@ package struct SwarmOptions: Sendable {
         self.scene = scene ?? drawn
         // Each is off in a third of the runs, except in one run of eight that has them all.
         let hasAll = entropy.chance(1, in: 8)
-        let on = Fault.allCases.filter { _ in entropy.chance(2, in: 3) || hasAll }
+        let on = Fault.allCases.filter { !Fault.ofStore.contains($0) && (entropy.chance(2, in: 3) || hasAll) }
         faults = Set(on).subtracting(excluded)
         disturbed = .seconds(Int64(entropy.number(in: 30...120)))
         faultInterval = .milliseconds(Int64(entropy.pick([1500, 3000, 6000, 12_000])))
@@ -52,8 +52,14 @@ package struct SwarmOptions: Sendable {
         latency = .microseconds(Int64(entropy.pick([100, 500, 5000])))
         synchronizeTime = .microseconds(Int64(entropy.pick([100, 1000, 10_000])))
         lostOf1000 = entropy.pick([1, 10, 50])
-        workloads = Set(Workload.allCases.filter { _ in entropy.chance(2, in: 5) })
+        workloads = Set(Workload.allCases.filter { $0 == .tier ? !entropy.chance(1, in: 2) : entropy.chance(2, in: 5) })
         // Logs are damaged only in runs that remove no records, and few runs can shorten a file: those are kept for it.
-        if on.contains(.shortenedFile), !on.contains(.reassignment) { workloads.subtract([.compaction, .trimming]) }
+        if on.contains(.shortenedFile), !on.contains(.reassignment) {
+            workloads.subtract([.compaction, .trimming, .tier])
+        }
+        guard self.scene == .brokers, workloads.contains(.tier) else { return }
+        // A second of such a run costs more, and its end takes longer.
+        disturbed /= 2
+        faults.formUnion(Set(Fault.ofStore.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded))
     }
 }

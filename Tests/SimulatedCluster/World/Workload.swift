@@ -7,6 +7,7 @@ package enum Workload: String, CaseIterable, Sendable {
     case compaction
     case trimming
     case queues
+    case tier
 }
 
 /// Something that a workload is meant to reach. A batch of runs that hardly reaches it proves nothing about it.
@@ -21,6 +22,15 @@ package enum Milestone: String, CaseIterable, Sendable {
     case logTrimmed = "brokers: logs trimmed"
     case recordRedelivered = "brokers: records delivered again"
     case deadLetterRead = "brokers: dead letters read"
+    case manifestCommitted = "tier: manifests committed"
+    case localLogFreed = "tier: local logs freed"
+    case tierRead = "tier: fetches below the local start"
+    case abortedReadFromTier = "tier: aborted batches skipped"
+    case tierCompacted = "tier: compactions"
+    case tierTrimmed = "tier: starts moved"
+    case garbageCollected = "tier: uncommitted objects deleted"
+    case tierSwitched = "tier: switched on or off"
+    case uncleanLeaderBehindTier = "tier: leaders elected behind it"
 
     /// How often a virtual hour of all scenes must reach it, far below what batches reach.
     package var floorPerHour: Int {
@@ -29,6 +39,9 @@ package enum Milestone: String, CaseIterable, Sendable {
         case .offsetsCommitted, .recordRedelivered, .deadLetterRead: 10
         case .transactionCommitted, .logTrimmed: 2
         case .abortedBatchSkipped, .oldGenerationRefused: 1
+        case .manifestCommitted, .localLogFreed, .tierRead: 20
+        case .abortedReadFromTier, .tierCompacted, .tierTrimmed, .garbageCollected, .tierSwitched: 1
+        case .uncleanLeaderBehindTier: 1
         }
     }
 }

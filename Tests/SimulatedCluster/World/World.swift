@@ -24,6 +24,7 @@ package final class World {
         package var process: Entropy
         package var workload: Entropy
         package var buggify: Entropy
+        package var store: Entropy
 
         init(seed: UInt64) {
             var root = Entropy(seed: seed)
@@ -33,6 +34,7 @@ package final class World {
             process = root.split()
             workload = root.split()
             buggify = root.split()
+            store = root.split()
         }
     }
 

@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ObjectStorage
+import Primitives
+import Shard
+
+/// The object store of a run. Requests overtake each other, and take effect also if their broker has ended meanwhile.
+final class SimulatedStore {
+    private static let deadline = Nanoseconds.seconds(2)
+    /// Short pages, so that listings need several.
+    private static let pageCount = 20
+
+    private let world: World
+    private let latency: Nanoseconds
+    private(set) var objects: [String: SharedBytes] = [:]
+    /// PUTs and DELETEs that have yet to take effect.
+    private(set) var lateWriteCount = 0
+    private var outage = (until: Nanoseconds(0), kind: ObjectStoreFault.Kind.away)
+    /// Called before each PUT or DELETE takes effect; a DELETE has no bytes.
+    var willWrite: (_ name: String, _ bytes: SharedBytes?) -> Void = { _, _ in }
+
+    init(world: World) {
+        self.world = world
+        latency = .milliseconds(world.streams.store.pick([1, 10, 40]))
+    }
+
+    func beginOutage() {
+        let span = world.streams.store.span(.milliseconds(100), world.options.faultInterval)
+        outage = (world.now + span, world.streams.store.pick([.away, .slow, .full, .refused]))
+        world.note("store fails", nil, span / .milliseconds(1))
+    }
+
+    func send(_ request: StoreRequest, reply: @escaping (StoreOutcome) -> Void) {
+        world.after(world.streams.store.tailed(latency)) { [self] in
+            var (outcome, delay) = (StoreOutcome.failure(ObjectStoreFault(.slow, "no answer")), Self.deadline)
+            if isFailing(request) {
+                outcome = .failure(ObjectStoreFault(outage.kind, "an outage"))
+                if outage.kind != .slow { delay = 0 }
+            } else if request.isWrite, strikes(.storeLateWrite) {
+                performLate(request)
+            } else if strikes(.storeLostAnswer) {
+                _ = perform(request)
+            } else {
+                (outcome, delay) = (perform(request), world.streams.store.tailed(latency))
+            }
+            world.after(delay) { reply(outcome) }
+        }
+    }
+
+    private func isFailing(_ request: StoreRequest) -> Bool {
+        guard world.isDisturbed, world.now < outage.until else { return false }
+        if case .put = request { return true }
+        return outage.kind != .full
+    }
+
+    private func strikes(_ fault: Fault) -> Bool {
+        guard world.has(fault), world.streams.store.chance(1, in: fault == .storeBitFlip ? 15 : 60) else {
+            return false
+        }
+        world.tally[fault] += 1
+        return true
+    }
+
+    private func performLate(_ request: StoreRequest) {
+        lateWriteCount += 1
+        world.after(Self.deadline + world.streams.store.span(0, .seconds(6))) { [self] in
+            lateWriteCount -= 1
+            _ = perform(request)
+        }
+    }
+
+    private func perform(_ request: StoreRequest) -> StoreOutcome {
+        switch request {
+        case .put(let name, let parts): write(SharedBytes(parts.flatMap(\.array)), as: name)
+        case .delete(let name): write(nil, as: name)
+        case .get(let name, let range): get(name, range)
+        case .list(let prefix, let last): .success(StoreAnswer(objects: list(prefix, after: last ?? "")))
+        case .hazards: .success(StoreAnswer())
+        }
+    }
+
+    private func write(_ bytes: SharedBytes?, as name: String) -> StoreOutcome {
+        willWrite(name, bytes)
+        objects[name] = bytes
+        return .success(StoreAnswer())
+    }
+
+    private func get(_ name: String, _ range: Range<Int>?) -> StoreOutcome {
+        guard let object = objects[name], range?.upperBound ?? 0 <= object.count else {
+            return .failure(ObjectStoreFault(.missing, "\(name) does not exist"))
+        }
+        let bytes = range.map { object.slice(from: $0.lowerBound, count: $0.count) } ?? object
+        guard !bytes.isEmpty, strikes(.storeBitFlip) else { return .success(StoreAnswer(bytes: bytes)) }
+        var flipped = bytes.array
+        flipped[world.streams.store.index(below: flipped.count)] ^= 1 << world.streams.store.index(below: 8)
+        return .success(StoreAnswer(bytes: SharedBytes(flipped)))
+    }
+
+    private func list(_ prefix: String, after last: String) -> [StoredObject] {
+        let names = objects.keys.filter { $0.utf8.starts(with: prefix.utf8) && $0 > last }.sorted()
+        return names.prefix(Self.pageCount).map { StoredObject(name: $0, byteCount: objects[$0]?.count ?? 0) }
+    }
+}
+
+extension StoreRequest {
+    fileprivate var isWrite: Bool {
+        switch self {
+        case .put, .delete: true
+        case .get, .list, .hazards: false
+        }
+    }
+}
+
+/// Stands in for the threads between one life of a broker and the store.
+final class SimulatedStoreWorker: StoreWorker, @unchecked Sendable {
+    // Proof of @unchecked: one thread runs everything.
+    private let process: SimulatedProcess
+    private unowned let scene: BrokersScene
+    private let store: SimulatedStore
+
+    init(of process: SimulatedProcess, in scene: BrokersScene, to store: SimulatedStore) {
+        (self.process, self.scene, self.store) = (process, scene, store)
+    }
+
+    func send(_ request: StoreRequest, for shard: Int, then: @escaping @Sendable (BrokerShard, StoreOutcome) -> Void) {
+        store.send(request) { [self] outcome in run(on: shard) { then($0, outcome) } }
+    }
+
+    func compute<Value: Sendable>(
+        _ work: @escaping @Sendable () -> Value, for shard: Int,
+        then: @escaping @Sendable (BrokerShard, Value) -> Void
+    ) {
+        process.after(process.world.streams.store.tailed(.milliseconds(1))) { [self] in
+            run(on: shard) { then($0, work()) }
+        }
+    }
+
+    private func run(on shard: Int, _ body: @escaping (BrokerShard) -> Void) {
+        process.run { [self] in scene.broker(at: process)?.round(on: shard, body) }
+    }
+}
