@@ -16,11 +16,16 @@ extension BrokerShard {
         guard directory != .failed else { return [] }
         let wall = wallClock
         return partitions.values.compactMap { partition in
-            guard let status = partition.compactionStatus(at: wall), status.isDue else { return nil }
+            guard let status = compactionStatus(of: partition, at: wall), status.isDue else { return nil }
             return CompactionCandidate(
                 partition: partition.id, topic: partition.topic, isInternal: partition.settings.isInternal,
-                status: status)
+                isTiered: !partition.compactsLocally, status: status)
         }
+    }
+
+    /// Nil when the topic is not compacted, or when another broker compacts its tier.
+    func compactionStatus(of partition: Partition, at wall: Timestamp) -> CompactionStatus? {
+        partition.compactionStatus(at: wall) ?? tierWriter[partition.id]?.compactionStatus(at: wall)
     }
 
     /// Runs one compaction pass over a partition of this shard. The worker rewrites segments, and the shard swaps them
@@ -30,8 +35,12 @@ extension BrokerShard {
         reply: @escaping (CompactionOutcome) -> Void
     ) {
         guard let partition = partitions[id], !isDraining else { return reply(.gone) }
+        guard partition.compactsLocally else {
+            guard let leader = tierWriter[id] else { return reply(.gone) }
+            return TierCompactor(for: leader, limits: limits, reply: reply).start()
+        }
         aborted(in: partition) { [self] found in
-            guard partitions[id] === partition, !isDraining else { return reply(.gone) }
+            guard partitions[id] === partition, partition.compactsLocally, !isDraining else { return reply(.gone) }
             switch found {
             case .success(let aborted): begin(partition, aborted, with: worker, limits, reply: reply)
             case .failure(.disk(let fault)): reply(.failed(.log(.disk(fault))))
@@ -98,7 +107,7 @@ extension BrokerShard {
         let carried = LoopConfined((partition, reply), home: index)
         worker.advance(job, for: index) { shard, step in
             let (partition, reply) = carried.value(on: shard)
-            guard shard.partitions[id] === partition else {
+            guard shard.partitions[id] === partition, partition.compactsLocally else {
                 worker.abandon(job)
                 return reply(.gone)
             }
@@ -152,8 +161,11 @@ extension BrokerShard {
 }
 
 extension Partition {
-    /// Nil when the topic is not compacted.
+    /// Of a tiered partition only the tier is compacted, so that no replica drops a tombstone that the tier needs.
+    fileprivate var compactsLocally: Bool { settings.tier == nil && !isTiered }
+
+    /// Nil when the log is not compacted.
     func compactionStatus(at wall: Timestamp) -> CompactionStatus? {
-        log.compactionStatus(at: wall, below: lastStableOffset)
+        compactsLocally ? log.compactionStatus(at: wall, below: lastStableOffset) : nil
     }
 }

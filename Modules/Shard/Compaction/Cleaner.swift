@@ -65,7 +65,7 @@ package final class Cleaner {
             shard.logger.error(
                 "\(candidate.name) cannot be compacted, and is tried again later: \(reason.sentence)",
                 limitedBy: "compaction of \(candidate.name)")
-        case .nothing, .gone: break
+        case .nothing, .gone, .storeFailed: break
         }
     }
 }
@@ -90,7 +90,7 @@ package struct CleanerCounts: Sendable {
             writtenByteCount += UInt64(counts.writtenByteCount)
             removedRecordCount += UInt64(counts.readRecordCount - counts.keptRecordCount)
             mapByteCountMax = max(mapByteCountMax, counts.mapByteCount)
-        case .failed: failureCount += 1
+        case .failed, .storeFailed: failureCount += 1
         case .nothing, .gone: break
         }
     }
@@ -107,6 +107,7 @@ extension CompactionTrouble {
         case .pass(.unreadable(let offset)): "the records of the batch at offset \(offset) cannot be read"
         case .pass(.tooLarge(let segment)): "what replaces segment \(segment) would be larger than 2 GiB"
         case .log(.closed): "its log is closed"
+        case .tier(let fault): fault.description
         }
     }
 }

@@ -8,12 +8,14 @@ package struct CompactionCandidate: Sendable {
     package let partition: PartitionID
     package let topic: String
     package let isInternal: Bool
+    package let isTiered: Bool
     package let status: CompactionStatus
 
-    package init(partition: PartitionID, topic: String, isInternal: Bool, status: CompactionStatus) {
+    package init(partition: PartitionID, topic: String, isInternal: Bool, isTiered: Bool = false, status: CompactionStatus) {
         self.partition = partition
         self.topic = topic
         self.isInternal = isInternal
+        self.isTiered = isTiered
         self.status = status
     }
 }
@@ -33,6 +35,8 @@ package enum CompactionOutcome: Sendable {
     case nothing
     /// The partition is not here any more.
     case gone
+    /// The object store has failed a request, which its port reports.
+    case storeFailed
     case failed(CompactionTrouble)
 }
 
@@ -41,6 +45,7 @@ package enum CompactionTrouble: Error, Sendable {
     case log(LogFault)
     /// The worker could not open the data folder.
     case noDisk(DiskFault)
+    case tier(TierFault)
 }
 
 /// Which partition is compacted next. A partition that fails waits longer each time, and never holds up the others.
@@ -59,6 +64,8 @@ package struct CleanerSchedule {
     private var failures: [PartitionID: Failure] = [:]
     /// The partitions whose last attempt found nothing to do, and when to try them again.
     private var resting: [PartitionID: Instant] = [:]
+    /// After a fault of the store all tiers rest, so that ten thousand do not each wait for the same fault.
+    private var tiersRestUntil: Instant?
 
     /// The pause after an attempt that found nothing to do (`log.cleaner.backoff.ms`).
     private let restMilliseconds: Int64
@@ -79,7 +86,8 @@ package struct CleanerSchedule {
         let known = Set(candidates.map(\.partition))
         failures = failures.filter { known.contains($0.key) }
         resting = resting.filter { $0.value > now }
-        return candidates.filter { isReady($0.partition, at: now) }.min { $0.comesBefore($1) }
+        let tiersRest = tiersRestUntil.map { $0 > now } ?? false
+        return candidates.filter { isReady($0.partition, at: now) && !(tiersRest && $0.isTiered) }.min { $0.comesBefore($1) }
     }
 
     private func isReady(_ partition: PartitionID, at now: Instant) -> Bool {
@@ -90,6 +98,10 @@ package struct CleanerSchedule {
         switch outcome {
         case .finished, .gone: failures[candidate.partition] = nil
         case .nothing: resting[candidate.partition] = now.advanced(byMilliseconds: restMilliseconds)
+        case .storeFailed:
+            tiersRestUntil = now.advanced(byMilliseconds: restMilliseconds)
+            // The fault may be one of this partition's objects, so another goes first.
+            resting[candidate.partition] = now.advanced(byMilliseconds: 3 * restMilliseconds)
         case .failed(let reason):
             let attemptCount = (failures[candidate.partition]?.attemptCount ?? 0) + 1
             let pause = Self.retryMillisecondsMin << Int64(min(attemptCount - 1, 10))

@@ -74,6 +74,8 @@ struct PieceRewriter: Sendable {
             }
             if !batch.header.isFiller { builder.append(batch) }
         }
+        // The builder then has copies, and no longer keeps the old object in memory.
+        builder.endBlock()
         return earlier
     }
 
