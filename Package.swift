@@ -374,7 +374,9 @@ let unitTests: [Target] = [
     tests("HTTPRouting", ["Transport", "HTTPRouting", "NIOCore", "NIOPosix"]),
     tests("HTTPCalls", ["Primitives", "Certificates", "Transport", "HTTPRouting", "HTTPCalls"]),
     tests("TokenCheck", ["COpenSSL", "Primitives", "Text", "Cryptography", "ClusterSecurity", "TokenCheck"]),
-    tests("ObjectStorage", ["Primitives", "Text", "Cryptography", "HTTPCalls", "ObjectStorage"]),
+    tests(
+        "ObjectStorage",
+        ["Primitives", "Text", "Cryptography", "Transport", "HTTPRouting", "HTTPCalls", "ObjectStorage"]),
     tests("Markdown", ["Markdown"]),
     tests("Telemetry", ["Primitives", "Telemetry", "Logging"]),
     tests("AdminClient", ["Primitives", "WireProtocol", "AdminProtocol", "Transport", "AdminClient"]),

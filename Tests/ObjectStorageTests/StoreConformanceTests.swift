@@ -60,6 +60,7 @@ struct StoreConformanceTests {
             try await store.put("a/b", [[1]])
             for _ in 1...2 { try await store.delete("a/b") }
             #expect(try await store.list("", after: nil).isEmpty)
+            #expect(try await store.hazards().isEmpty)
         }
     }
 
@@ -67,6 +68,8 @@ struct StoreConformanceTests {
         #expect(StoreLocation("S3://logs//eu/myelin/") == .bucket("logs", prefix: "eu/myelin/"))
         #expect(StoreLocation("s3://logs") == .bucket("logs", prefix: ""))
         #expect(StoreLocation("file:///mnt/my%20store/") == .folder("/mnt/my store"))
+        #expect(
+            ["s3://logs/", "S3://logs//eu/"].map { StoreLocation($0)?.description } == ["s3://logs", "s3://logs/eu"])
         for url in ["logs", "s3://", "s3:///logs", "s3://a@b/c", "s3://logs/..", "file://store", "https://logs"] {
             #expect(StoreLocation(url) == nil, "\(url)")
         }

@@ -11,7 +11,9 @@ package struct CompactionCandidate: Sendable {
     package let isTiered: Bool
     package let status: CompactionStatus
 
-    package init(partition: PartitionID, topic: String, isInternal: Bool, isTiered: Bool = false, status: CompactionStatus) {
+    package init(
+        partition: PartitionID, topic: String, isInternal: Bool, isTiered: Bool = false, status: CompactionStatus
+    ) {
         self.partition = partition
         self.topic = topic
         self.isInternal = isInternal
@@ -87,7 +89,9 @@ package struct CleanerSchedule {
         failures = failures.filter { known.contains($0.key) }
         resting = resting.filter { $0.value > now }
         let tiersRest = tiersRestUntil.map { $0 > now } ?? false
-        return candidates.filter { isReady($0.partition, at: now) && !(tiersRest && $0.isTiered) }.min { $0.comesBefore($1) }
+        return candidates.filter { isReady($0.partition, at: now) && !(tiersRest && $0.isTiered) }.min {
+            $0.comesBefore($1)
+        }
     }
 
     private func isReady(_ partition: PartitionID, at now: Instant) -> Bool {

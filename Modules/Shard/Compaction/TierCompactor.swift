@@ -51,7 +51,8 @@ final class TierCompactor {
         guard let page = pages.first else { return begin(manifest, pieces + manifest.pieces) }
         let loaded = then { [self] (more: [PieceEntry]) in
             // The cache may answer at once, and there may be a thousand pages.
-            shard.schedule(afterMilliseconds: 0) { [self] in load(pages.dropFirst(), of: manifest, after: pieces + more) }
+            shard.schedule(afterMilliseconds: 0) { [self] in load(pages.dropFirst(), of: manifest, after: pieces + more)
+            }
         }
         shard.manifests.pieces(of: page, in: leader.folder, reply: loaded)
     }
@@ -165,7 +166,9 @@ extension TierLeader {
         if compactionBacklog?.sequence != pointer.sequence, shard.store?.outage == nil {
             shard.manifests.manifest(pointer, in: folder) { [self] result in
                 // After a fault the next call tries again.
-                if case .success(let manifest) = result { compactionBacklog = (pointer.sequence, TierBacklog(of: manifest)) }
+                if case .success(let manifest) = result {
+                    compactionBacklog = (pointer.sequence, TierBacklog(of: manifest))
+                }
             }
         }
         guard let known = compactionBacklog, known.sequence == pointer.sequence else { return nil }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Foundation
+import HTTPCalls
+import HTTPRouting
+import ObjectStorage
+import Synchronization
+import Testing
+import Transport
+
+/// All keys and tokens are made up, and all services are played on the loopback interface.
+struct CredentialChainTests {
+    /// 2030-01-01T00:00:00Z.
+    private let start = Date(timeIntervalSince1970: 1_893_456_000)
+    private let file = FileManager.default.temporaryDirectory.appending(path: "myelin-credentials-\(UUID())")
+
+    private func chain(_ variables: [String: String], metadata: HTTPLocation? = nil) -> CredentialChain {
+        let files = ["AWS_SHARED_CREDENTIALS_FILE": file.path]
+        return CredentialChain(
+            variables: files.merging(variables) { $1 }, region: "us-east-1", instanceMetadata: metadata,
+            client: HTTPClient())
+    }
+
+    private func save(_ text: String) throws { try Data(text.utf8).write(to: file) }
+
+    @Test("variables come before the file, whose profile is read as people save it, and read again")
+    func variablesAndFile() async throws {
+        defer { try? FileManager.default.removeItem(at: file) }
+        let none = await #expect(throws: ObjectStoreFault.self) { try await chain([:]).current() }
+        #expect(none?.kind == .refused && none?.reason.contains("set AWS_ACCESS_KEY_ID") == true)
+
+        let other = "[default]\r\naws_access_key_id=other\r\naws_secret_access_key=other\r\n"
+        try save(
+            "\u{feff}\(other)\r\n [tier] \r\n# a = b\r\nAWS_Access_Key_ID = one\r\naws_secret_access_key = s=1\r\n")
+        let variables = try await chain(["AWS_ACCESS_KEY_ID": "id\n", "AWS_SECRET_ACCESS_KEY": "key\n"]).current()
+        #expect(variables == S3Credentials(keyID: "id", secretKey: "key"))
+        let filed = chain(["AWS_PROFILE": "tier", "AWS_ACCESS_KEY_ID": ""])
+        #expect(try await filed.current(at: start) == S3Credentials(keyID: "one", secretKey: "s=1"))
+
+        try save("[tier]\naws_access_key_id=two\naws_secret_access_key=s\n")
+        #expect(try await filed.current(at: start + 10).keyID == "one")
+        await filed.doubt()
+        #expect(try await filed.current(at: start + 10).keyID == "two")
+        try save("[tier]\naws_access_key_id=three\naws_secret_access_key=s\n")
+        #expect(try await filed.current(at: start + 200).keyID == "three")
+    }
+
+    @Test("a web identity is exchanged again before its credentials expire, which serve until then if that fails")
+    func webIdentity() async throws {
+        defer { try? FileManager.default.removeItem(at: file) }
+        let callCount = Atomic(0)
+        let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0) { request in
+            let number = callCount.add(1, ordering: .relaxed).newValue
+            guard String(decoding: request.body, as: UTF8.self).hasSuffix("WebIdentityToken=good") else {
+                return HTTPResponse(status: 400, text: "<Error><Code>ExpiredTokenException</Code></Error>")
+            }
+            let keys = "<AccessKeyId>id\(number)</AccessKeyId><SecretAccessKey>a&amp;b</SecretAccessKey>"
+            let rest = "<SessionToken>t</SessionToken><Expiration>2030-01-01T0\(number):00:00.123Z</Expiration>"
+            return HTTPResponse(status: 200, text: keys + rest)
+        }
+        let chain = chain([
+            "AWS_WEB_IDENTITY_TOKEN_FILE": file.path, "AWS_ROLE_ARN": "role",
+            "AWS_ENDPOINT_URL_STS": "http://\(listener.address)",
+        ])
+        try save("good\n")
+        let first = try await chain.current(at: start)
+        #expect(first.secretKey == "a&b" && first.sessionToken == "t")
+        #expect(try await chain.current(at: start + 3_000).keyID == "id1")
+        #expect(try await chain.current(at: start + 3_500).keyID == "id2")
+        try save("stale")
+        #expect(try await chain.current(at: start + 7_100).keyID == "id2")
+        let fault = await #expect(throws: ObjectStoreFault.self) { try await chain.current(at: start + 7_200) }
+        #expect(fault?.reason.contains("ExpiredTokenException") == true)
+        try save("good")
+        #expect(try await chain.current(at: start + 7_210).keyID == "id5")
+        await listener.shutDown()
+    }
+
+    @Test("instance metadata is asked with a session token")
+    func instanceMetadata() async throws {
+        let listener = try await HTTPListener.bind(host: "127.0.0.1", port: 0) { request in
+            if request.method == "PUT" { return HTTPResponse(status: 200, text: "session") }
+            guard request.headers["x-aws-ec2-metadata-token"] == "session" else {
+                return HTTPResponse(status: 401, text: "")
+            }
+            let keys = #"{"AccessKeyId": "id", "SecretAccessKey": "key", "Token": "t"}"#
+            return HTTPResponse(status: 200, text: request.path.hasSuffix("/broker") ? keys : "broker\n")
+        }
+        let found = try await chain([:], metadata: HTTPLocation("http://\(listener.address)")).current()
+        #expect(found == S3Credentials(keyID: "id", secretKey: "key", sessionToken: "t"))
+        await listener.shutDown()
+    }
+}
