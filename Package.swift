@@ -193,8 +193,8 @@ let modules: [Target] = [
         [
             "Primitives", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol", "StorageEngine",
             "ClusterSecurity", "Governance", "Metering", "Settings", "Metadata", "ClusterControl", "Replication",
-            "Groups", "ShareGroups", "Transactions", "SchemaRegistry", "Transport", "Telemetry", "NodeRuntime",
-            "ControllerNode", "Shard", "KafkaFrontEnd", "OrderedCollections",
+            "Groups", "ShareGroups", "Tiering", "Transactions", "SchemaRegistry", "Transport", "ObjectStorage",
+            "Telemetry", "NodeRuntime", "ControllerNode", "Shard", "KafkaFrontEnd", "OrderedCollections",
         ]),
     module(
         "BrokerNode", .off,

@@ -25,6 +25,7 @@ extension Admin.TransactionDescription: AdminOutcome {}
 extension Admin.TransactionOutcome: AdminOutcome {}
 extension Admin.ConfigDescription: AdminOutcome {}
 extension Admin.ConfigOutcome: AdminOutcome {}
+extension Admin.StoreState: AdminOutcome {}
 
 extension AdminOutcome {
     /// Returns the item, or throws its error.

@@ -35,6 +35,8 @@ extension Admin {
         public var offlinePartitionCount: Int32 = 0
         /// The node that sent this response.
         public var answeringNodeID = NodeID(0)
+        /// Whether topics can be tiered: the metadata level allows it, and all brokers have the same object store.
+        public var canTier = false
 
         public init() {}
 
@@ -50,6 +52,7 @@ extension Admin {
             try visitor.field(9, "underReplicatedPartitionCount", &underReplicatedPartitionCount)
             try visitor.field(10, "offlinePartitionCount", &offlinePartitionCount)
             try visitor.field(11, "answeringNodeID", &answeringNodeID)
+            try visitor.field(12, "canTier", &canTier)
         }
     }
 

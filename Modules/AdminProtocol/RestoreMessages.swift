@@ -47,6 +47,8 @@ extension Admin {
         public var byteCount: Int64?
         /// Set on the topic.
         public var configs: [ConfigSetting] = []
+        /// The id that the topic had; nil unless this cluster deleted it.
+        public var topicID: TopicID?
 
         public init() {}
 
@@ -59,6 +61,7 @@ extension Admin {
             try visitor.field(6, "partitionCount", &partitionCount)
             try visitor.field(7, "byteCount", &byteCount)
             try visitor.field(8, "configs", &configs)
+            try visitor.field(9, "topicID", &topicID)
         }
     }
 

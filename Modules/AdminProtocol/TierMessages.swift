@@ -76,8 +76,8 @@ extension Admin {
         public var localByteCount: Int64 = 0
         /// The bytes of the leader's log that are not in the store.
         public var pendingByteCount: Int64 = 0
-        /// Since when the leader has known of stable records that are not in the store.
-        public var pendingSince: Timestamp?
+        /// Since when an upload has been due.
+        public var dueSince: Timestamp?
         /// Whether `remote.log.copy.disable` stops uploads.
         public var isPaused = false
         /// The leader's last fault, or why no leader answered.
@@ -95,7 +95,7 @@ extension Admin {
             try visitor.field(7, "stableOffset", &stableOffset)
             try visitor.field(8, "localByteCount", &localByteCount)
             try visitor.field(9, "pendingByteCount", &pendingByteCount)
-            try visitor.field(10, "pendingSince", &pendingSince)
+            try visitor.field(10, "dueSince", &dueSince)
             try visitor.field(11, "isPaused", &isPaused)
             try visitor.field(12, "error", &error)
         }
@@ -120,13 +120,16 @@ extension Admin {
 
     /// Has every broker write, read, list and delete an object.
     public struct TierCheckRequest: Message {
-        /// Set by the broker that was asked: the id of an object that it has written, and that the others must find.
-        public var probe = ""
+        /// The id of an object that another broker has written, and that this one must find.
+        public var probe: TopicID?
+        /// Whether the broker handles only its own part, without asking other brokers.
+        public var localOnly = false
 
         public init() {}
 
         public mutating func fields<Visitor: FieldVisitor>(_ visitor: inout Visitor) throws(DecodeError) {
             try visitor.field(1, "probe", &probe)
+            try visitor.field(2, "localOnly", &localOnly)
         }
     }
 
@@ -134,9 +137,9 @@ extension Admin {
     public struct TierVerifyRequest: Message {
         public var topic = ""
         public var partition = PartitionIndex(0)
-        /// Where the previous answer stopped. nil begins, and also compares the manifest with a listing.
+        /// Where the previous answer stopped. nil begins, by comparing the manifest with a listing.
         public var fromOffset: Offset?
-        /// Only compares the manifest with a listing.
+        /// Ends with that comparison.
         public var skipsRecords = false
 
         public init() {}

@@ -48,7 +48,7 @@ public struct DeleteTopics: ControllerCommand {
             }
             if let tier = state.image.tier(of: topic.id) {
                 let remains = TopicRemains(
-                    name: topic.name, partitionCount: Int32(topic.partitions.count),
+                    name: topic.name, id: topic.id, partitionCount: Int32(topic.partitions.count),
                     replicationFactor: Int16(topic.partitions[0].targetReplicas.count),
                     configs: state.image.ownConfigs(of: topic.name))
                 decision.records.append(state.retirement(of: tier, from: topic, leaving: remains))

@@ -2,7 +2,7 @@
 
 public import Metadata
 internal import Primitives
-public import Settings
+internal import Settings
 
 /// What the settings of one topic say about its tier.
 struct TierSwitch {
@@ -79,10 +79,13 @@ extension ControllerState {
 }
 
 extension MetadataImage {
+    /// Whether the tier can be switched on for a topic.
+    public var canTier: Bool { featureLevel(Features.metadata.name) >= Features.tierLevel && storeProblem == nil }
+
     /// Why the brokers do not share one object store; nil if they do.
     ///
     /// Fenced brokers do not count, because they are compared with the others when they register again.
-    public var storeProblem: TierProblem? {
+    fileprivate var storeProblem: TierProblem? {
         let brokers = brokers().filter { !$0.isFenced }
         if let without = brokers.first(where: { $0.store == nil }) { return .noStore(broker: without.id.rawValue) }
         guard let first = brokers.first, let other = brokers.first(where: { $0.store != first.store }) else {

@@ -35,6 +35,7 @@ extension BrokerShard {
     package func distribute(_ publication: MetadataPublication) {
         askAll({ shard, reply in reply(shard.apply(publication)) }) { [self] (_: [Void]) in
             if publication.delta.brokers.contains(where: isDeparting) { duties?.membership?.acknowledgeDeparture() }
+            wakeTierJanitor()
         }
     }
 

@@ -16,6 +16,8 @@ package final class NodeDuties {
     package internal(set) var cleaner: Cleaner?
     /// The contents and health of the data folder.
     var logDirectory: LogDirectory?
+    /// Removes the objects of deleted topics. Made when the first of them appears.
+    var tierJanitor: TierJanitor?
     /// Whether a round of the tenants' quotas is scheduled or under way.
     var runsQuotaRounds = false
     /// The deadline of the timer that is set to wake the controller.
@@ -35,5 +37,5 @@ package final class NodeDuties {
     }
 
     /// Releases everything that refers to the shard.
-    func abandon() { (membership, controllerPort, controller, cleaner) = (nil, nil, nil, nil) }
+    func abandon() { (membership, controllerPort, controller, cleaner, tierJanitor) = (nil, nil, nil, nil, nil) }
 }

@@ -93,6 +93,17 @@ private let commands: [any ControllerCommand] = [
     RotateScramCredential(user: "ann", .scramSHA256, label: "2", sampleCredential, validateOnly: true),
     TestPolicies(NewTopic(name: "t"), planned: [samplePolicy]), UnregisterBroker(one),
     UpdateFeatures([FeatureUpdate(name: "f", level: 2, direction: .unsafeDowngrade)], validateOnly: true),
+    CommitTier(
+        broker: one,
+        commits: [
+            TierCommit(
+                partition: PartitionID(topic: topicID, index: PartitionIndex(1)), folder: sampleFolder.id,
+                previousSequence: 8, pointer: samplePointer)
+        ]),
+    RestoreTopic(
+        sampleFolder, isDeleted: true, as: "t", replicationFactor: 3, configs: [:], pointers: [nil, samplePointer],
+        lastEpoch: .zero),
+    RemoveTiers(.discard, [sampleFolder.id]),
 ]
 
 /// Every refusal, and every problem that one can carry.
@@ -183,7 +194,7 @@ private let settingErrors: [SettingError] =
     [
         .unknown(name: "n", nearest: nil), .unknown(name: "n", nearest: "m"),
         .malformed(name: "n", value: "v", kind: .double), .readOnly(name: "n"), .notAList(name: "n"),
-        .missing(name: "n"),
+        .missing(name: "n"), .tier(.noStore(broker: 1)), .tier(.disableWithoutDelete),
     ] + allowedValues.map { .notAllowed(name: "n", value: "v", allowed: $0) }
 
 @Suite("commands and outcomes between nodes")

@@ -132,7 +132,28 @@ let sampleRecords: [(name: String, record: MetadataRecord)] = [
     ("decoy-secret-set", .security(.decoySecretSet([1, 2, 3]))),
     ("policy-set", .policySet(samplePolicy)),
     ("policy-removed", .policyRemoved("sizes")),
+    ("broker-registered-with-store", .brokerRegistered(brokerWithStore)),
+    ("tier-live", .tierSet(sampleFolder, .live(topicID))),
+    ("tier-deleted", .tierSet(sampleFolder, retired(leaving: sampleRemains))),
+    ("tier-discarded", .tierSet(sampleFolder, retired(leaving: nil))),
+    ("tier-committed", .tierCommitted(folder: sampleFolder.id, PartitionIndex(2), samplePointer)),
+    ("tier-removed", .tierRemoved(folder: sampleFolder.id)),
 ]
+
+let sampleFolder = TierFolder(name: "payments", id: TopicID(high: 7, low: 8))
+let samplePointer = TierPointer(
+    epoch: LeaderEpoch(4), sequence: 9, manifestByteCount: 300, start: Offset(10), end: Offset(500),
+    lastEpoch: LeaderEpoch(3), byteCount: 70_000, newestTime: Timestamp(1_700_000_000_000), isAdopted: true)
+private let sampleRemains = TopicRemains(
+    name: "refunds", id: topicID, partitionCount: 6, replicationFactor: 3,
+    configs: ["retention.ms": "-1", "remote.storage.enable": "true"])
+private let brokerWithStore = BrokerRecord(
+    id: NodeID(1), epoch: BrokerEpoch(2), incarnation: IncarnationID(high: 3, low: 4), listeners: [], store: "s3://b/p/"
+)
+
+private func retired(leaving remains: TopicRemains?) -> TierState {
+    .retired(TierRetirement(time: Timestamp(1_700_000_000_000), leaderEpoch: LeaderEpoch(5), remains: remains))
+}
 
 /// A rule of each kind.
 let samplePolicy = policy(

@@ -24,7 +24,8 @@ struct MyelinCommand: ParsableCommand {
             """,
         version: "myelin \(releaseVersion)",
         subcommands: [
-            ClusterCommand.self, TopicCommand.self, PartitionCommand.self, GroupCommand.self, DeadLetterCommand.self,
+            ClusterCommand.self, TopicCommand.self, PartitionCommand.self, TierCommand.self, GroupCommand.self,
+            DeadLetterCommand.self,
             TransactionCommand.self, SchemaCommand.self,
             AccessCommand.self, UserCommand.self, RoleCommand.self, QuotaCommand.self,
             PolicyCommand.self, AuditCommand.self, PortalGroup.self, TenantCommand.self, ApplicationCommand.self,

@@ -17,6 +17,7 @@ extension AdminService {
         registerElasticity(in: &methods)
         registerTopics(in: &methods)
         registerPartitions(in: &methods)
+        registerTier(in: &methods)
         registerGroups(in: &methods)
         registerConfigs(in: &methods)
         registerTransactionAdministration(in: &methods)
@@ -100,6 +101,31 @@ extension AdminService {
             await partitionMoveList(request)
         }
         methods.on(Admin.leaderElect, .cluster(.alter)) { [self] request, _ in try await leaderElect(request) }
+    }
+
+    private func registerTier(in methods: inout GuardedMethods) {
+        methods.on(Admin.tierStatus, .each(.describe, .topic, \.topics)) { [self] request, access in
+            var response = try await tierStatus(request)
+            access.keepDescribable(&response.partitions, .topic, \.topic)
+            if !access.allows(.cluster(.describe)) { response.brokers = [] }
+            return response
+        }
+        methods.on(Admin.tierFlush, .each(.alter, .topic) { [$0.topic] }) { [self] request, _ in
+            try await tierFlush(request)
+        }
+        methods.on(Admin.tierCheck, .cluster(.alter)) { [self] request, _ in try await tierCheck(request) }
+        methods.on(Admin.tierVerify, .cluster(.alter)) { [self] request, _ in try await tierVerify(request) }
+        // The rules of a deleted topic are gone, and its name may be somebody else's. So rights on a name cannot tell
+        // who may have the records.
+        methods.on(Admin.restorableList, .cluster(.alter)) { [self] request, _ in try await restorableList(request) }
+        methods.on(Admin.tierPurge, .cluster(.alter)) { [self] request, _ in try await tierPurge(request) }
+        let restoration = AccessNeeds<Admin.TopicRestoreRequest> {
+            [.cluster(.alter), AccessNeed(.create, .topic, $0.newName.isEmpty ? $0.name : $0.newName)]
+        }
+        methods.on(Admin.topicRestore, restoration) { [self] request, access in
+            guard !request.ignoresPolicies || access.isUnlimited else { throw RPCError.noException(for: access.client) }
+            return try await topicRestore(request)
+        }
     }
 
     private func registerGroups(in methods: inout GuardedMethods) {

@@ -29,6 +29,7 @@ extension AdminService {
             $0.underReplicatedPartitionCount = topics.reduce(0) { $0 + $1.underReplicatedPartitionCount }
             $0.offlinePartitionCount = Int32(topics.reduce(0) { $0 + $1.partitions.count { $0.isOffline } })
             $0.answeringNodeID = identity.id
+            $0.canTier = view.image.canTier
         }
     }
 

@@ -48,6 +48,9 @@ enum DoctorCheck: String, CaseIterable, Sendable {
     case losses
     case clockSkew = "clock-skew"
     case leaderBalance = "leader-balance"
+    case objectStore = "object-store"
+    case storeSetup = "store-setup"
+    case tierUploads = "tier-uploads"
 
     /// Whether the check covers the whole cluster and runs once, on the broker that was asked. Every broker runs the
     /// other checks for itself.
@@ -55,12 +58,12 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         switch self {
         case .offlinePartitions, .underReplicatedPartitions, .quorum, .fencedBrokers, .unreachableBrokers,
             .underMinInSync, .singleCopies, .unevenReplication, .losses, .clockSkew, .leaderBalance, .caseTwins,
-            .deadLetterTopics:
+            .deadLetterTopics, .storeSetup:
             true
         case .logDirectory, .metadataLog, .unopenedPartitions, .damagedPartitions, .scrub, .uncleanablePartitions,
             .groupCoordinators, .transactionCoordinators, .openTransactions, .diskSpace, .syncLatency, .diskMechanism,
             .strayFolders, .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl,
-            .loginSettings, .registryLogin:
+            .loginSettings, .registryLogin, .objectStore, .tierUploads:
             false
         }
     }
@@ -85,7 +88,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
         case .scrub, .uncleanablePartitions, .openTransactions, .syncLatency, .diskMechanism, .strayFolders,
             .groupLag, .blockedGroups, .clock, .settingsWithoutEffect, .unknownVariables, .accessControl, .singleCopies,
             .unevenReplication, .losses, .clockSkew, .leaderBalance, .loginSettings, .registryLogin, .caseTwins,
-            .deadLetterTopics:
+            .deadLetterTopics, .objectStore, .storeSetup, .tierUploads:
             false
         }
     }
@@ -94,6 +97,7 @@ enum DoctorCheck: String, CaseIterable, Sendable {
 extension DoctorCheck {
     /// Whether the check has to read records.
     var readsRecords: Bool { self == .groupLag || self == .clock }
+    var isOfTier: Bool { self == .objectStore || self == .storeSetup || self == .tierUploads }
 }
 
 /// Turns facts into findings. Each finding says what is wrong, why it matters, and what to do.
@@ -151,6 +155,9 @@ struct Doctor {
         case .losses: losses()
         case .clockSkew: clockSkew()
         case .leaderBalance: leaderBalance()
+        case .objectStore: objectStore()
+        case .storeSetup: storeSetup()
+        case .tierUploads: tierUploads()
         }
     }
 

@@ -78,6 +78,8 @@ struct DoctorFacts: Sendable {
     var troubledVoters: [NodeID: VoterTrouble] = [:]
     /// When an active controller last answered this broker.
     var acknowledgedAt: Timestamp?
+    /// nil if no topic is tiered, or no check needs it.
+    var tier: TierFacts?
 
     /// Whether no controller is active. Leaders and in-sync sets are then known only as of `acknowledgedAt`.
     var isMetadataStale: Bool { if case .failure? = quorum { true } else { false } }

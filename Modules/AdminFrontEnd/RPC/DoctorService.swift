@@ -31,8 +31,10 @@ extension AdminService {
         let own = checks.filter { !$0.isOfCluster }
         async let others =
             localOnly ? [:] : examinations(by: own, in: await image(), withinMilliseconds: milliseconds)
+        async let tier = checks.contains(where: \.isOfTier) ? tierFacts() : nil
         var facts = await doctorFacts(deep: checks.contains(where: \.readsRecords), localOnly: localOnly)
         if checks.contains(.blockedGroups) { facts.obstacles = await obstaclesHere() }
+        facts.tier = await tier
         let doctor = Doctor(facts: facts, countsByBroker: countsByBroker)
         let wanted = checks.filter { !($0.isOfCluster && localOnly) }
         return Diagnosis(doctor: doctor, checks: wanted, others: await others)
@@ -174,6 +176,9 @@ extension DoctorCheck {
         case .losses: "No records were lost in an unclean election."
         case .clockSkew: "The clocks agree."
         case .leaderBalance: "Leadership is balanced."
+        case .objectStore: "The object store answers."
+        case .storeSetup: "The brokers share one object store, which keeps what they write."
+        case .tierUploads: "Uploads keep up."
         }
     }
 }

@@ -39,6 +39,7 @@ extension AdminService {
             $0.byteCount = isWhole ? known.reduce(0) { $0 + $1.byteCount } : -1
             $0.recordCount =
                 isWhole ? known.reduce(0) { $0 + $1.highWatermark.distance(from: $1.logStartOffset) } : -1
+            $0.tier = Admin.TierSummary(of: topic, in: view)
             $0.cleanupPolicy = view.configs.topicEntry("cleanup.policy", of: name)?.value ?? ""
             $0.underReplicatedPartitionCount = Int32(
                 zip(topic.partitions, states).count { partition, state in partition.isUnderReplicated || state == nil })
@@ -64,6 +65,7 @@ extension AdminService {
                     $0.topicID = topic.id
                     $0.isInternal = topic.isInternal
                     $0.replicationFactor = topic.replicationFactor
+                    $0.tier = Admin.TierSummary(of: topic, in: view)
                     $0.partitions = topic.partitions.indices.map { view.info(topic, $0) }
                     $0.configs = view.configs.topicEntries(of: name).map { Admin.ConfigEntry($0) }
                 }
@@ -183,7 +185,7 @@ extension Admin.TopicOutcome {
         self.error = error
     }
 
-    fileprivate init(_ topic: CreatedTopic) {
+    init(_ topic: CreatedTopic) {
         self.init()
         name = topic.name
         topicID = topic.id

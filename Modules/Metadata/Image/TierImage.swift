@@ -2,6 +2,7 @@
 
 internal import HashTreeCollections
 public import Primitives
+public import Settings
 
 /// Says under which names the objects of one tiered topic are.
 ///
@@ -56,13 +57,15 @@ public struct TierPointer: Hashable, Sendable, Codable {
 /// What a restore needs of a deleted topic, besides its pointers.
 public struct TopicRemains: Hashable, Sendable {
     public var name: String
+    public var id: TopicID
     public var partitionCount: Int32
     public var replicationFactor: Int16
     /// The settings that were set on the topic itself.
     public var configs: [String: String]
 
-    public init(name: String, partitionCount: Int32, replicationFactor: Int16, configs: [String: String]) {
+    public init(name: String, id: TopicID, partitionCount: Int32, replicationFactor: Int16, configs: [String: String]) {
         self.name = name
+        self.id = id
         self.partitionCount = partitionCount
         self.replicationFactor = replicationFactor
         self.configs = configs
@@ -81,6 +84,11 @@ public struct TierRetirement: Hashable, Sendable {
         self.time = time
         self.leaderEpoch = leaderEpoch
         self.remains = remains
+    }
+
+    /// Until when the topic can be restored; nil if it no longer can.
+    public func expiry(under settings: BrokerSettings) -> Timestamp? {
+        remains == nil ? nil : time.advanced(byMilliseconds: Int64(settings[.tierDeletedRetentionMilliseconds]))
     }
 }
 
@@ -154,6 +162,12 @@ extension MetadataImage {
 
     /// All folders, sorted.
     public func tiers() -> [TierImage] { tierCatalog.byFolder.values.sorted { $0.folder < $1.folder } }
+
+    /// The folders that have lost their topics, sorted.
+    public func retiredTiers() -> [(folder: TierFolder, retirement: TierRetirement)] {
+        tierCatalog.byFolder.values.compactMap { tier in tier.retirement.map { (tier.folder, $0) } }
+            .sorted { $0.folder < $1.folder }
+    }
 
     /// Whether the partition exists here, and has another folder or pointer in `old`.
     func hasOtherTier(_ id: PartitionID, than old: MetadataImage) -> Bool {

@@ -3,7 +3,7 @@
 internal import Primitives
 
 extension TierState {
-    /// Fields 3 to 9 of a folder's record.
+    /// Fields 3 to 10 of a folder's record.
     func write(into fields: inout FieldWriter) {
         switch self {
         case .live(let topic): fields.id(3, high: topic.high, low: topic.low)
@@ -18,6 +18,7 @@ extension TierState {
                 fields.text(1, config.key)
                 fields.text(2, config.value)
             }
+            fields.id(10, high: remains.id.high, low: remains.id.low)
         }
     }
 
@@ -37,7 +38,7 @@ extension TopicRemains {
     fileprivate init(reading fields: FieldReader) throws(DecodeError) {
         let configs = try fields.elements(9) { fields throws(DecodeError) in (try fields.text(1), try fields.text(2)) }
         self.init(
-            name: try fields.text(6), partitionCount: try fields.integer(7, default: nil),
+            name: try fields.text(6), id: try fields.topicID(10), partitionCount: try fields.integer(7, default: nil),
             replicationFactor: try fields.integer(8, default: nil), configs: Dictionary(configs) { $1 })
     }
 }

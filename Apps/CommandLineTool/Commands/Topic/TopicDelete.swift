@@ -7,9 +7,10 @@ import Text
 
 struct TopicDelete: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Deletes topics with all their records, for good.",
+        commandName: "delete", abstract: "Deletes topics with all their records.",
         discussion: """
-            Says what will be lost and asks; without a terminal it needs --yes.
+            Says what will be lost and asks; without a terminal it needs --yes. Only what a tiered topic has \
+            uploaded can be brought back, for a time: see 'myelin topic restore'.
 
             EXAMPLES:
               myelin topic delete orders --dry-run
@@ -33,8 +34,10 @@ struct TopicDelete: ParsableCommand, NodeCommand {
         for topic in topics { try await node.check(topic, about: .topic(topic.name)) }
         if !confirmation.validateOnly {
             let losses = topics.map(\.loss)
+            let ways = topics.compactMap(\.wayBack)
+            let outlook = ways.isEmpty ? "It cannot be undone." : ways.joined(separator: " ") + " Nothing else can."
             try context.confirm(
-                ["This deletes \(losses.joined(separator: ", ")) from \(node.address.text). It cannot be undone."],
+                ["This deletes \(losses.joined(separator: ", ")) from \(node.address.text). \(outlook)"],
                 topics.count == 1 ? "Delete the topic?" : "Delete the \(topics.count) topics?", unless: confirmation.yes
             )
         }
@@ -45,6 +48,9 @@ struct TopicDelete: ParsableCommand, NodeCommand {
             line: { "\(confirmation.validateOnly ? "would delete" : "deleted") \(losses[$0.name] ?? $0.name)" },
             fields: { $0.fields + [.init("deleted", .boolean($0.error == nil && !confirmation.validateOnly))] })
         try await node.show(outcomes, report, as: outputOptions.output, in: context) { .topic($0.name) }
+        if outputOptions.output == .table {
+            for way in topics.compactMap(\.wayBack) { context.console.note(way) }
+        }
     }
 }
 
@@ -53,6 +59,14 @@ extension Admin.TopicSummary {
     fileprivate var loss: String {
         let topic = "topic \(name) with \(Units.count(Int64(partitionCount), "partition"))"
         guard isCounted else { return topic + " and all their records" }
-        return topic + ", \(Units.count(recordCount, "record")) and \(Units.bytes(byteCount))"
+        return topic
+            + ", \(Units.count(recordCount, "record")) and \(Units.bytes(byteCount))\(tier == nil ? "" : " on the brokers")"
+    }
+
+    /// What a restore could bring back; nil if the topic is not tiered, or its objects go at once.
+    fileprivate var wayBack: String? {
+        guard let tier, tier.restorableMilliseconds > 0 else { return nil }
+        return "For \(Units.duration(milliseconds: tier.restorableMilliseconds)), 'myelin topic restore \(name)' can "
+            + "bring back the \(Units.count(tier.recordCount, "record")) in the object store."
     }
 }

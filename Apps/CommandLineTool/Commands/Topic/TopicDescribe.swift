@@ -65,7 +65,11 @@ struct TopicDescriptionReport: Report {
         let isCounted = topic.partitions.failed.isEmpty
         let byteCount = topic.partitions.reduce(0) { $0 + $1.byteCount }
         facts.add("records", Cell(isCounted ? Units.count(records) : "-"))
-        facts.add("size", Cell(isCounted ? Units.bytes(byteCount) : "-"))
+        facts.add(topic.tier == nil ? "size" : "local size", Cell(isCounted ? Units.bytes(byteCount) : "-"))
+        if let tier = topic.tier {
+            facts.add(
+                "in object store", Cell("\(Units.count(tier.recordCount, "record")), \(Units.bytes(tier.byteCount))"))
+        }
         return facts
     }
 
@@ -130,10 +134,13 @@ extension Admin.ConfigOrigin {
 
 extension Admin.TopicDescription {
     fileprivate var document: JSONValue {
-        [
+        let tier = tier.map {
+            ["byteCount": .integer($0.byteCount), "recordCount": .integer($0.recordCount)] as JSONValue
+        }
+        return [
             "name": .string(name), "topicId": .topicID(topicID), "isInternal": .boolean(isInternal),
             "replicationFactor": .integer(replicationFactor), "partitions": .array(partitions.map(\.document)),
-            "configs": .array(configs.map(\.document)), "error": .error(error),
+            "configs": .array(configs.map(\.document)), "tier": tier ?? .null, "error": .error(error),
         ]
     }
 }

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import AdminClient
+import AdminProtocol
+import ArgumentParser
+import Primitives
+import Text
+import WireProtocol
+
+struct TierPurge: ParsableCommand, NodeCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "purge", abstract: "Removes the objects of a deleted topic now, for good.",
+        discussion: """
+            Takes every deleted topic of the name, or the one of --id. A topic that exists is never touched. Says what \
+            will be lost and asks; without a terminal it needs --yes.
+            """)
+
+    @Argument(help: "The name that the topic had.")
+    var name: String
+
+    @OptionGroup var namesake: NamesakeOptions
+    @OptionGroup var confirmation: ConfirmationOptions
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var outputOptions: OutputOptions
+
+    func run(_ node: NodeSession, in context: CommandEnvironment) async throws {
+        var purge = try await node.client.purgeDeletedTopic(name, folder: namesake.folder, validateOnly: true)
+        var verb = "would remove"
+        if !confirmation.validateOnly {
+            try context.confirm(
+                ["This removes \(loss(purge)) from the object store. It cannot be undone."], "Remove the objects?",
+                unless: confirmation.yes)
+            purge = try await node.client.purgeDeletedTopic(name, folder: namesake.folder)
+            verb = purge.isRemoved ? "removed" : "a broker goes on removing"
+        }
+        let document: JSONValue = [
+            "topics": .array(purge.topics.map(\.document)), "purged": .boolean(!confirmation.validateOnly),
+            "isRemoved": .boolean(purge.isRemoved),
+        ]
+        try context.show(Sentence("\(verb) \(loss(purge))", document), as: outputOptions.output)
+    }
+
+    private func loss(_ purge: Admin.TierPurgeResponse) -> String {
+        let size = Units.bytes(purge.topics.reduce(0) { $0 + ($1.byteCount ?? 0) })
+        return "\(size) of \(Units.count(Int64(purge.topics.count), "deleted topic")) named \(name)"
+    }
+}

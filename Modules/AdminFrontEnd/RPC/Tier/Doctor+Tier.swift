@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import WireProtocol
+
+/// What the doctor learns of the tier on a broker of a cluster that has one.
+struct TierFacts: Sendable {
+    let status: Admin.TierStatusResponse
+    let hazards: Result<[String], RPCError>
+}
+
+extension AdminService {
+    /// nil if no topic is tiered, so that an unused store gets no request.
+    func tierFacts() async -> TierFacts? {
+        guard await image().hasTiers else { return nil }
+        let hazards = await storeHazards(withinMilliseconds: 5_000)
+        return TierFacts(status: await ownTierStatus(of: nil), hazards: hazards)
+    }
+}
+
+extension Doctor {
+    /// How long an upload may be due before it counts as behind.
+    private static let uploadMillisecondsMax: Int64 = 600_000
+
+    func objectStore() -> [Admin.Finding] {
+        guard let tier = facts.tier, let state = tier.status.brokers.first else { return [] }
+        let probed: RPCError? = if case .failure(let error) = tier.hazards { error } else { nil }
+        guard let error = state.error ?? probed else { return [] }
+        return [
+            finding(
+                .objectStore, .error, broker,
+                "On \(broker), \(error.message). New records stay on the local disk, and older ones may not be readable.",
+                "Mend the store \(state.url) or the credentials; uploads resume by themselves. Watch the disk meanwhile.",
+                command: "myelin tier check")
+        ]
+    }
+
+    func storeSetup() -> [Admin.Finding] {
+        let hazards = ((try? facts.tier?.hazards.get()) ?? []).map {
+            finding(
+                .storeSetup, .warning, "object store", $0, "See docs/operations/object-store.md.",
+                command: "myelin tier check")
+        }
+        let brokers = facts.view.image.brokers().filter { !$0.isFenced }
+        guard Set(brokers.map(\.store)).count > 1 else { return hazards }
+        let stores = brokers.map { "broker \($0.id) has \($0.store ?? "none")" }.joined(separator: ", ")
+        return hazards + [
+            finding(
+                .storeSetup, facts.view.image.hasTiers ? .critical : .warning, "object store",
+                "The brokers have different object stores, so no topic can be tiered: \(stores).",
+                "Set the same myelin.store.url on every broker, and restart them.", command: "myelin tier check")
+        ]
+    }
+
+    /// One finding for each topic whose uploads fail or are behind.
+    func tierUploads() -> [Admin.Finding] {
+        guard let status = facts.tier?.status, status.brokers.first?.error == nil else { return [] }
+        let limit = facts.view.wallClock.advanced(byMilliseconds: -Self.uploadMillisecondsMax)
+        let troubled = status.partitions.filter { $0.error != nil || $0.dueSince ?? limit < limit }
+        return Dictionary(grouping: troubled, by: \.topic).sorted { $0.key < $1.key }.map { topic, rows in
+            let fault = rows.sorted { $0.partition < $1.partition }.compactMap(\.error).first
+            let pending = rows.reduce(0) { $0 + $1.pendingByteCount }
+            let count = rows.count == 1 ? "1 partition" : "\(rows.count) partitions"
+            return finding(
+                .tierUploads, fault == nil ? .warning : .error, "topic \(topic)",
+                "Uploads of \(count) of \(topic) on \(broker) \(fault.map { "fail: \($0.message)" } ?? "are behind"). "
+                    + "\(pending >> 20) MiB cannot be freed, and a restore would lack them.",
+                fault == nil
+                    ? "Raise remote.log.manager.copy.max.bytes.per.second, or look at the store's speed."
+                    : "See docs/operations/tier.md.", command: "myelin tier status \(topic)")
+        }
+    }
+}

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import ClusterControl
+internal import KafkaFrontEnd
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import Tiering
+internal import WireProtocol
+
+/// A topic that can be restored.
+private struct Restorable: Sendable {
+    let folder: TierFolder
+    var topic: TopicRemains
+    var clusterID: String
+    var time: Timestamp
+    /// Both are nil unless this cluster has deleted the topic.
+    var tier: TierImage?
+    var expiry: Timestamp?
+
+    /// Takes the topic as a manifest describes it.
+    init(_ folder: TierFolder, _ manifest: Manifest) {
+        let outline = manifest.topic
+        topic = TopicRemains(
+            name: outline.name, id: .zero, partitionCount: Int32(clamping: outline.partitionCount),
+            replicationFactor: Int16(clamping: outline.replicaCount), configs: outline.settings)
+        (self.folder, clusterID, time) = (folder, outline.clusterID, manifest.writtenAt)
+    }
+
+    init?(deleted tier: TierImage, on shard: BrokerShard) {
+        guard let retirement = tier.retirement, let remains = retirement.remains else { return nil }
+        (folder, topic, clusterID, time) = (tier.folder, remains, "\(shard.node.clusterID)", retirement.time)
+        (self.tier, expiry) = (tier, retirement.expiry(under: shard.configs.settings))
+    }
+
+    var message: Admin.RestorableTopic {
+        .with {
+            ($0.name, $0.folderID, $0.clusterID) = (topic.name, folder.id, clusterID)
+            $0.topicID = tier == nil ? nil : topic.id
+            ($0.time, $0.expiresAt, $0.partitionCount) = (time, expiry, topic.partitionCount)
+            $0.byteCount = tier?.pointers().reduce(0) { $0 + $1.pointer.byteCount }
+            $0.configs = topic.configs.sorted { $0.key < $1.key }.map { name, value in
+                .with { ($0.name, $0.value) = (name, value) }
+            }
+        }
+    }
+}
+
+extension AdminService {
+    /// How long a purge waits for the janitor.
+    private static let purgeMilliseconds: Int64 = 15_000
+
+    func restorableList(_ request: Admin.RestorableListRequest) async throws -> Admin.RestorableListResponse {
+        var topics = await deletedTopics()
+        if request.includesLost { topics += try await lostTopics(below: PartitionFolder.root) }
+        topics.removeAll { !request.name.isEmpty && $0.topic.name != request.name }
+        topics.sort { ($0.topic.name, $1.time) < ($1.topic.name, $0.time) }
+        return .with { $0.topics = topics.map(\.message) }
+    }
+
+    func topicRestore(_ request: Admin.TopicRestoreRequest) async throws -> Admin.TopicRestoreResponse {
+        let name = request.newName.isEmpty ? request.name : request.newName
+        for given in [request.name, name] {
+            if let problem = TopicName.problem(of: given) { throw RPCError(CreateTopicRefusal.illegalName(problem)) }
+        }
+        let image = await image()
+        guard image.topic(named: name) == nil else {
+            throw RPCError(
+                .alreadyExists, "topic '\(name)' exists", remedy: "Restore under another name: --as NAME.")
+        }
+        let namesakes = try await restorables(named: request.name, request.folderID)
+        var source = namesakes[0]
+        let partitions = try await tierObjects().remains(
+            in: source.folder, partitionCount: Int(source.topic.partitionCount), known: source.tier)
+        let manifests = partitions.compactMap(\.adopted?.manifest)
+        if source.tier == nil, let newest = manifests.max(by: { $0.writtenAt < $1.writtenAt }) {
+            source = Restorable(source.folder, newest)
+        }
+        var restore = self.restore(source, partitions, as: name, request, brokerCount: image.brokers().count)
+        var created = try await submit(restore)
+        var warnings = Self.warnings(of: source, among: namesakes.count, partitions, created)
+        if let warning = try await retentionWarning(created, manifests, request) { warnings.append(warning) }
+        if !request.validateOnly {
+            restore.validateOnly = false
+            created = try await submit(restore)
+        }
+        return .with {
+            ($0.source, $0.topic, $0.warnings) = (source.message, Admin.TopicOutcome(created), warnings)
+            $0.partitions = restore.pointers.enumerated().map {
+                Admin.TierPartition(name, PartitionIndex(Int32($0.offset)), $0.element)
+            }
+        }
+    }
+
+    func tierPurge(_ request: Admin.TierPurgeRequest) async throws -> Admin.TierPurgeResponse {
+        let topics = await deletedTopics().filter { $0.matches(request.name, request.folderID) }
+        guard !topics.isEmpty else { throw RPCError.notRestorable(request.name, request.folderID, "deleted topic") }
+        var response = Admin.TierPurgeResponse.with { $0.topics = topics.map(\.message) }
+        guard !request.validateOnly else { return response }
+        let kept = try await command(RemoveTiers(.discard, topics.map(\.folder.id)))
+        guard kept.count < topics.count else { throw RPCError(.refused, "'\(request.name)' has just been restored") }
+        response.topics.removeAll { kept.contains($0.folderID) }
+        let objects = try await tierObjects()
+        let prefixes = topics.filter { !kept.contains($0.folder.id) }.map(\.folder.prefix)
+        let isRemoved = await within(milliseconds: Self.purgeMilliseconds) {
+            for prefix in prefixes {
+                while try await !objects.page(of: prefix, after: nil).isEmpty {
+                    try await Task.sleep(for: .milliseconds(200))
+                }
+            }
+        }
+        if case .success = isRemoved { response.isRemoved = true }
+        return response
+    }
+
+    // MARK: Finding
+
+    private func deletedTopics() async -> [Restorable] {
+        await ask { shard, reply in reply(shard.image.tiers().compactMap { Restorable(deleted: $0, on: shard) }) }
+    }
+
+    private func lostTopics(below prefix: String) async throws -> [Restorable] {
+        try await tierObjects().lostTopics(below: prefix, unknownTo: await image()).map { Restorable($0.0, $0.1) }
+    }
+
+    /// At least one topic, the newest first. The search widens only while it has found nothing. Its last step finds a
+    /// topic that was once restored under another name, and so is in the folder of that name.
+    private func restorables(named name: String, _ folder: TopicID?) async throws -> [Restorable] {
+        var found = await deletedTopics().filter { $0.matches(name, folder) }
+        for prefix in [PartitionFolder.prefix(name: name), PartitionFolder.root] where found.isEmpty {
+            found = try await lostTopics(below: prefix).filter { $0.matches(name, folder) }
+        }
+        guard !found.isEmpty else { throw RPCError.notRestorable(name, folder, "deleted or lost topic") }
+        return found.sorted { $0.time > $1.time }
+    }
+
+    // MARK: Restoring
+
+    /// The command, set to validate only.
+    private func restore(
+        _ source: Restorable, _ partitions: [PartitionRemains], as name: String, _ request: Admin.TopicRestoreRequest,
+        brokerCount: Int
+    ) -> RestoreTopic {
+        var configs = source.topic.configs.filter { !request.removedConfigs.contains($0.key) }
+        for config in request.configs { configs[config.name] = config.value }
+        let kept = min(source.topic.replicationFactor, Int16(clamping: brokerCount))
+        var restore = RestoreTopic(
+            source.folder, isDeleted: source.tier != nil, as: name,
+            replicationFactor: request.replicationFactor == 0 ? kept : request.replicationFactor, configs: configs,
+            pointers: partitions.map(\.adopted?.pointer), lastEpoch: partitions.map(\.lastEpoch).max() ?? .zero)
+        (restore.validateOnly, restore.ignoresPolicies) = (true, request.ignoresPolicies)
+        return restore
+    }
+
+    private func submit(_ restore: RestoreTopic) async throws(RPCError) -> CreatedTopic {
+        switch try await command(restore) {
+        case .success(let created): return created
+        case .failure(.topic(let refusal)): throw RPCError(refusal)
+        case .failure(.inUse(let other)): throw RPCError(.alreadyExists, "it is restored already, as '\(other)'")
+        case .failure(.discarded): throw RPCError(.notFound, "the topic's objects are being removed, or are gone")
+        }
+    }
+
+    private static func warnings(
+        of source: Restorable, among namesakeCount: Int, _ partitions: [PartitionRemains], _ created: CreatedTopic
+    ) -> [String] {
+        var warnings: [String] = []
+        if source.tier == nil {
+            warnings.append(
+                "This takes the topic's objects away from cluster \(source.clusterID), which must not be running.")
+        }
+        if namesakeCount > 1 {
+            warnings.append(
+                "This is the newest of \(namesakeCount) topics of its name; 'myelin tier list' shows them all.")
+        }
+        if created.replicationFactor < source.topic.replicationFactor {
+            warnings.append(
+                "Its replication factor is \(created.replicationFactor), and was \(source.topic.replicationFactor).")
+        }
+        let flaws = partitions.flatMap(\.flaws)
+        if let first = flaws.first {
+            let others = flaws.count > 1 ? " 'myelin tier verify' will show the \(flaws.count - 1) others." : ""
+            warnings.append("Object \(first.object) \(first.detail).\(others)")
+        }
+        return warnings
+    }
+
+    /// Says how much retention would delete at once. This cluster's default may be far shorter than that of a lost one,
+    /// so the loss of most records needs the consent of a `retention.ms` in the request.
+    private func retentionWarning(
+        _ created: CreatedTopic, _ manifests: [Manifest], _ request: Admin.TopicRestoreRequest
+    ) async throws(RPCError) -> String? {
+        func value(_ name: String) -> String? { created.configs.first { $0.name == name }?.value }
+        let name = TopicKey<Int>.retentionMilliseconds.name
+        guard let retention = value(name).flatMap({ Int64($0) }), retention >= 0,
+            CleanupPolicy.read(value(TopicKey<CleanupPolicy>.cleanupPolicy.name))?.deletes == true
+        else { return nil }
+        let limit: Timestamp = await ask { $1($0.wallClock.advanced(byMilliseconds: -retention)) }
+        let total = manifests.reduce(0) { $0 + $1.byteCount }
+        let expired = manifests.reduce(0) { $0 + $1.byteCount(olderThan: limit) }
+        guard expired > 0 else { return nil }
+        let sentence = "\(name)=\(retention) deletes \(max(1, expired * 100 / total)) % of the records at once"
+        guard expired * 2 <= total || request.configs.contains(where: { $0.name == name }) else {
+            throw RPCError(.refused, sentence, remedy: "Say how long they are to stay, such as: --set \(name)=-1")
+        }
+        return sentence + "."
+    }
+}
+
+extension Restorable {
+    fileprivate func matches(_ name: String, _ id: TopicID?) -> Bool {
+        topic.name == name && id ?? folder.id == folder.id
+    }
+}
+
+extension Manifest {
+    /// Of the oldest pages and pieces, up to the first with a record at or after `limit`.
+    fileprivate func byteCount(olderThan limit: Timestamp) -> Int64 {
+        let parts: [(time: Timestamp, byteCount: Int64)] =
+            pages.map { ($0.largestTimestamp, $0.byteCount) }
+            + pieces.map { ($0.largestTimestamp, Int64($0.byteCount)) }
+        return parts.prefix { $0.time != .none && $0.time < limit }.reduce(0) { $0 + $1.byteCount }
+    }
+}
+
+extension RPCError {
+    fileprivate static func notRestorable(_ name: String, _ folder: TopicID?, _ kind: String) -> RPCError {
+        RPCError(
+            .notFound, "the object store has no \(kind) '\(name)'\(folder.map { " with id \($0)" } ?? "")",
+            remedy: "'myelin tier list' shows what can be restored. A topic must have been tiered.")
+    }
+}
+
+extension Admin.TopicRestoreRequest: AuditedCall {
+    var auditedParts: [AuditedPart] {
+        let details =
+            ["from \(name)" + (folderID.map { " (\($0))" } ?? "")] + configs.map { "\($0.name)=\($0.value)" }
+            + removedConfigs.map { "without \($0)" } + (ignoresPolicies ? ["policies ignored"] : [])
+        return [AuditedPart("topic:\(newName.isEmpty ? name : newName)", details.joined(separator: ", "))]
+    }
+}
+
+extension Admin.TierPurgeRequest: AuditedCall {
+    var auditedParts: [AuditedPart] { [AuditedPart("topic:\(name)", folderID.map { "\($0)" } ?? "")] }
+}

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import ObjectStorage
+internal import Primitives
+internal import Shard
+internal import Tiering
+internal import WireProtocol
+
+/// What a restore takes of one partition.
+struct PartitionRemains: Sendable {
+    /// nil if the partition has never uploaded.
+    var adopted: (manifest: Manifest, pointer: TierPointer)?
+    /// The highest epoch of any object in its folder.
+    var lastEpoch = LeaderEpoch.zero
+    var flaws: [Admin.TierFlaw] = []
+}
+
+// Finds topics in the store without the help of the metadata.
+extension TierObjects {
+    /// Leaves half of the broker's reads in flight to consumers.
+    private static let requestCountMax = 16
+
+    /// The folders below a prefix that the image does not know, each with a recent manifest.
+    func lostTopics(below prefix: String, unknownTo image: MetadataImage) async throws -> [(TierFolder, Manifest)] {
+        var folders: Set<TierFolder> = []
+        var last: String?
+        repeat {
+            let paths = try await page(of: prefix, after: last).map(\.name)
+            let found = paths.map {
+                PartitionFolder.parse($0).map { TierFolder(name: $0.folder.name, id: $0.folder.id) }
+            }
+            folders.formUnion(found.compactMap(\.self))
+            // Skips the rest of the last folder: "~" follows every digit.
+            last = found.last?.map { $0.prefix + "~" } ?? paths.last
+        } while last != nil
+        let lost = folders.filter { image.tier(inFolder: $0.id) == nil }.sorted()
+        let manifests = try await each(lost) { try await recentManifest(in: $0) }
+        return zip(lost, manifests).compactMap { folder, manifest in manifest.map { (folder, $0) } }
+    }
+
+    /// The newest manifest of the first partition that has a readable one.
+    private func recentManifest(in folder: TierFolder) async throws -> Manifest? {
+        var last: String?
+        while let path = try await page(of: folder.prefix, after: last).first?.name {
+            last = path
+            guard let partition = PartitionFolder.parse(path)?.folder else { continue }
+            for name in Self.names(in: try await listing(of: partition.prefix)) where name.kind == .manifest {
+                do { return try await manifest(name, in: partition).0 } catch is Admin.TierFlaw { continue }
+            }
+            last = partition.prefix + "~"
+        }
+        return nil
+    }
+
+    /// What there is of each partition. A manifest may reveal more partitions than the caller knows of.
+    ///
+    /// - Parameter known: The pointers of a topic that this cluster has deleted.
+    func remains(in folder: TierFolder, partitionCount: Int, known: TierImage?) async throws -> [PartitionRemains] {
+        var partitions: [PartitionRemains] = []
+        var count = partitionCount
+        while partitions.count < count {
+            let indexes = (partitions.count..<count).map { PartitionIndex(Int32($0)) }
+            partitions += try await each(indexes) {
+                try await remains(in: folder.partition($0), committed: known?.pointer(of: $0))
+            }
+            count = partitions.reduce(count) { max($0, $1.adopted?.manifest.topic.partitionCount ?? 0) }
+        }
+        return partitions
+    }
+
+    /// Takes the committed manifest if it is whole, else the newest whole one, else the first that can be read.
+    private func remains(in folder: PartitionFolder, committed: TierPointer?) async throws -> PartitionRemains {
+        let listing = try await listing(of: folder.prefix)
+        let names = Self.names(in: listing)
+        var remains = PartitionRemains(lastEpoch: names.first?.epoch ?? .zero)
+        var candidates = names.filter { $0.kind == .manifest }
+        if let name = committed?.manifestName, candidates.contains(name) {
+            candidates = [name] + candidates.filter { $0 != name }
+        }
+        var unreadable: [Admin.TierFlaw] = []
+        for name in candidates {
+            do {
+                let found = try await inventory(of: name, in: folder, listing)
+                guard found.flaws.isEmpty || remains.adopted == nil else { continue }
+                (remains.adopted, remains.flaws) = ((found.manifest, found.pointer), unreadable + found.flaws)
+                if found.flaws.isEmpty { break }
+            } catch let flaw as Admin.TierFlaw {
+                unreadable.append(flaw)
+            }
+        }
+        // The new leader would take the pieces for garbage, although somebody may still recover their manifest.
+        let hadManifest = committed != nil || !candidates.isEmpty || names.contains { $0.sequence > 1 }
+        guard remains.adopted != nil || !hadManifest else {
+            throw RPCError(
+                .refused, "partition \(folder.index) has no manifest that can be read in \(folder.prefix)",
+                remedy: "Put the manifest back from a copy of the store, and check myelin.store.url.")
+        }
+        return remains
+    }
+
+    /// The newest first.
+    private static func names(in listing: [String: Int]) -> [ObjectName] {
+        listing.keys.compactMap { PartitionFolder.parse($0)?.object }
+            .sorted { ($0.epoch, $0.sequence) > ($1.epoch, $1.sequence) }
+    }
+
+    /// Works on several items at a time, and returns the values in the order of the items.
+    private func each<Item: Sendable, Value: Sendable>(
+        _ items: [Item], _ work: @escaping @Sendable (Item) async throws -> Value
+    ) async throws -> [Value] {
+        try await withThrowingTaskGroup(of: (place: Int, value: Value).self) { group in
+            var values: [(place: Int, value: Value)] = []
+            for (place, item) in items.enumerated() {
+                if place >= Self.requestCountMax, let done = try await group.next() { values.append(done) }
+                group.addTask { (place, try await work(item)) }
+            }
+            for try await done in group { values.append(done) }
+            return values.sorted { $0.place < $1.place }.map(\.value)
+        }
+    }
+}

@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import AdminProtocol
+internal import Metadata
+internal import Primitives
+internal import Settings
+internal import Shard
+internal import StorageEngine
+internal import WireProtocol
+
+extension AdminService {
+    /// How long a leader holds its answer to a flush. The upload goes on afterwards.
+    private static let flushMilliseconds: Int64 = 5_000
+
+    func tierStatus(_ request: Admin.TierStatusRequest) async throws -> Admin.TierStatusResponse {
+        let names = request.topics.isEmpty ? nil : Set(request.topics)
+        guard !request.localOnly else { return await ownTierStatus(of: names) }
+        let image = await image()
+        let topics =
+            try names?.sorted().map { try image.tieredTopic(named: $0) }
+            ?? image.topicsByName().filter { image.tier(of: $0.id) != nil }
+        async let own = ownTierStatus(of: names)
+        var answers = await peers.askEach(image.peers(of: identity.id), in: image, Admin.tierStatus) { _ in
+            .with { ($0.topics, $0.localOnly) = (request.topics, true) }
+        }
+        answers[identity.id] = .success(await own)
+        return Admin.TierStatusResponse(of: topics.flatMap(\.partitionIDs), in: image, answers)
+    }
+
+    func tierFlush(_ request: Admin.TierFlushRequest) async throws -> Admin.TierStatusResponse {
+        let image = await image()
+        let topic = try image.tieredTopic(named: request.topic)
+        let asked = Set(request.partitions).sorted().map { PartitionID(topic: topic.id, index: $0) }
+        if let unknown = asked.first(where: { image.partition($0) == nil }) {
+            throw RPCError.unknownPartition(unknown.index, of: topic)
+        }
+        let ids = asked.isEmpty ? topic.partitionIDs : asked
+        guard !request.localOnly else { return await flushHere(ids) }
+        let leaders = Set(ids.compactMap { image.partition($0)?.leader })
+        async let own = flushHere(ids)
+        var answers = await peers.askEach(
+            image.peers(of: identity.id).filter(leaders.contains), in: image, Admin.tierFlush,
+            withinMilliseconds: Self.flushMilliseconds + PeerBrokers.answerMilliseconds
+        ) { _ in .with { ($0.topic, $0.partitions, $0.localOnly) = (request.topic, request.partitions, true) } }
+        answers[identity.id] = .success(await own)
+        return Admin.TierStatusResponse(of: ids, in: image, answers)
+    }
+
+    /// This broker's store, and the tiered partitions that it leads.
+    func ownTierStatus(of topics: Set<String>?) async -> Admin.TierStatusResponse {
+        await ask { shard, reply in
+            shard.askAll({ shard, reply in
+                let partitions = topics.map(shard.partitions(ofTopics:)) ?? Array(shard.partitions.values)
+                reply(partitions.compactMap(shard.tierStatus))
+            }) { (rows: [[Admin.TierPartition]]) in
+                reply(.with { ($0.brokers, $0.partitions) = ([shard.storeState], rows.flatMap(\.self)) })
+            }
+        }
+    }
+
+    private func flushHere(_ ids: [PartitionID]) async -> Admin.TierStatusResponse {
+        await ask { shard, reply in
+            shard.askPartitions(
+                ids.map { (id: $0, item: ()) },
+                { shard, partition, _, reply in shard.flush(partition, within: Self.flushMilliseconds, reply: reply) }
+            ) { (rows: [Admin.TierPartition?]) in reply(.with { $0.partitions = rows.compactMap(\.self) }) }
+        }
+    }
+}
+
+extension BrokerShard {
+    var storeState: Admin.StoreState {
+        .with {
+            ($0.nodeID, $0.url) = (node.id, store?.location ?? "")
+            guard let outage = store?.outage else { return }
+            ($0.error, $0.failingSince) = (RPCError(outage.fault), outage.since)
+        }
+    }
+
+    /// nil unless the partition is tiered and led here.
+    fileprivate func tierStatus(of partition: Partition) -> Admin.TierPartition? {
+        guard let leader = tierWriter[partition.id] else { return nil }
+        var row = Admin.TierPartition(partition.topic, partition.id.index, image.tierPointer(of: partition.id))
+        row.stableOffset = partition.lastStableOffset
+        (row.localByteCount, row.pendingByteCount) = (partition.log.byteCount, leader.pendingByteCount)
+        row.dueSince = leader.uploadDueSince.map { wallClock.advanced(byMilliseconds: -now.milliseconds(since: $0)) }
+        row.error = leader.fault.map { RPCError($0) }
+        return row
+    }
+
+    /// The answer has no error exactly if all that was stable at the call is in the store.
+    fileprivate func flush(
+        _ partition: Partition?, within milliseconds: Int64, reply: @escaping (Admin.TierPartition?) -> Void
+    ) {
+        guard let partition, let leader = tierWriter[partition.id] else { return reply(nil) }
+        leader.flush(until: now.advanced(byMilliseconds: milliseconds)) { [self] result in
+            guard var row = tierStatus(of: partition) else { return reply(nil) }
+            switch result {
+            case .success: row.error = nil
+            case .failure(.timedOut) where row.error != nil: break
+            case .failure(let fault): row.error = RPCError(fault)
+            }
+            reply(row)
+        }
+    }
+}
+
+extension RPCError {
+    fileprivate init(_ fault: TierFault) {
+        switch fault {
+        case .store(let fault): self.init(fault)
+        case .copyIsDisabled, .overtaken, .noStore:
+            self.init(.refused, "\(fault)", remedy: "See docs/operations/tier.md.", isRetryable: false)
+        default: self.init(.storageFault, "\(fault)", remedy: "'myelin doctor' tells more.", isRetryable: true)
+        }
+    }
+}
+
+extension MetadataImage {
+    func tieredTopic(named name: String) throws(RPCError) -> TopicImage {
+        guard let topic = topic(named: name) else { throw .unknownTopic(name, in: self) }
+        guard tier(of: topic.id) != nil else {
+            throw RPCError(
+                .refused, "topic '\(name)' is not tiered",
+                remedy: "Switch it on: myelin topic alter \(name) --set \(TopicKey<Bool>.isTiered.name)=true")
+        }
+        return topic
+    }
+}
+
+extension Admin.TierPartition {
+    init(_ topic: String, _ index: PartitionIndex, _ pointer: TierPointer?) {
+        self.init()
+        (self.topic, partition) = (topic, index)
+        guard let pointer else { return }
+        (startOffset, endOffset, byteCount) = (pointer.start, pointer.end, pointer.byteCount)
+        if pointer.newestTime != .none { newestTime = pointer.newestTime }
+    }
+}
+
+extension Admin.TierSummary {
+    /// nil unless the topic is tiered.
+    init?(of topic: TopicImage, in view: NodeView) {
+        guard let tier = view.image.tier(of: topic.id) else { return nil }
+        self.init()
+        for (_, pointer) in tier.pointers() {
+            byteCount += pointer.byteCount
+            recordCount += pointer.end.distance(from: pointer.start)
+        }
+        restorableMilliseconds = Int64(view.configs.settings[.tierDeletedRetentionMilliseconds])
+    }
+}
+
+extension Admin.TierStatusResponse {
+    /// Joins the answers of brokers. A partition that its leader has not reported gets the pointer and an error.
+    init(of ids: [PartitionID], in image: MetadataImage, _ answers: [NodeID: Result<Self, RPCError>]) {
+        self.init()
+        var reported: [PartitionID: Admin.TierPartition] = [:]
+        for (broker, answer) in answers.sorted(by: { $0.key < $1.key }) {
+            switch answer {
+            case .failure(let error):
+                brokers.append(
+                    .with { ($0.nodeID, $0.url, $0.error) = (broker, image.broker(broker)?.store ?? "", error) })
+            case .success(let answer):
+                brokers += answer.brokers
+                for row in answer.partitions {
+                    guard let topic = image.topic(named: row.topic) else { continue }
+                    reported[PartitionID(topic: topic.id, index: row.partition)] = row
+                }
+            }
+        }
+        for id in ids {
+            guard let name = image.topic(id.topic)?.name, let partition = image.partition(id) else { continue }
+            var row = reported[id] ?? Admin.TierPartition(name, id.index, image.tierPointer(of: id))
+            row.isPaused =
+                Bool.read(image.configValue(TopicKey<Bool>.tierCopyIsDisabled.name, of: .topic(name))) ?? false
+            if row.stableOffset == nil {
+                row.error = partition.isOffline ? .leaderless(name, id.index) : .ledElsewhere(name, id.index)
+                if case .failure(let error)? = answers[partition.leader] { row.error = error }
+                row.error?.isRetryable = true
+            }
+            partitions.append(row)
+        }
+    }
+}
