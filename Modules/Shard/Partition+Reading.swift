@@ -130,10 +130,14 @@ extension BrokerShard {
             let isHeld = target.fetchOffset <= partition.log.logEndOffset
             return reply(isHeld ? .success(read) : .failure(.offsetNotAvailable))
         }
-        // The start can pass records that the log still has.
-        if target.fetchOffset < read.logStartOffset, partition.tierPointer != nil {
-            let end = partition.log.writtenOffset
-            return reply(.failure(.log(.offsetOutOfRange(logStart: read.logStartOffset, logEnd: end))))
+        if let start = partition.tierPointer?.start {
+            // The start can pass records that the log still has.
+            guard target.fetchOffset >= start else {
+                return reply(.failure(.log(.offsetOutOfRange(logStart: start, logEnd: partition.log.writtenOffset))))
+            }
+            if target.fetchOffset >= partition.log.logStartOffset {
+                tierReader.leave(at: target.fetchOffset, of: partition.id)
+            }
         }
         let request = LocatedRead(
             partition: partition, target: target, reader: reader, byteCountMax: byteCountMax, minOneBatch: minOneBatch,

@@ -3,12 +3,16 @@
 internal import KafkaAdminProtocol
 internal import KafkaFrontEnd
 internal import KafkaProtocol
+internal import Metadata
 internal import OrderedCollections
 internal import Primitives
 internal import Shard
 internal import StorageEngine
 
 extension BrokerShard {
+    /// How long the trim of a tiered partition waits for its commit. It is below the clients' request timeout.
+    private static let trimMilliseconds: Int64 = 10_000
+
     func deleteRecords(_ request: DeleteRecordsRequest, _ context: RequestContext) {
         let wanted = request.furthestOffsets
         let items = wanted.flatMap { topic, offsets in
@@ -39,12 +43,20 @@ extension BrokerShard {
     }
 
     /// Trims partitions. Each shard trims one per turn of its loop, because a trim blocks the shard on the disk.
+    /// Tiered partitions wait for the object store instead, so they all begin at once.
     private func trim(
         _ items: [(id: PartitionID?, item: Int64)], then continuation: @escaping ([Result<Offset, ErrorCode>]) -> Void
     ) {
         guard !items.isEmpty else { return continuation([]) }
         let gathering = Gathering<Result<Offset, ErrorCode>>(count: items.count, then: continuation)
-        let owned = Dictionary(grouping: items.indices) { place in items[place].id.map { shard(of: $0) } ?? index }
+        var owned: [Int: [Int]] = [:]
+        for (place, item) in items.enumerated() {
+            if let id = item.id, image.tier(of: id.topic) != nil {
+                trimNext([place], of: items, into: gathering)
+            } else {
+                owned[item.id.map { shard(of: $0) } ?? index, default: []].append(place)
+            }
+        }
         for (_, places) in owned.sorted(by: { $0.key < $1.key }) { trimNext(places[...], of: items, into: gathering) }
     }
 
@@ -57,7 +69,7 @@ extension BrokerShard {
             [items[place]],
             { shard, partition, offset, reply in
                 guard !partition.settings.isInternal else { return reply(.failure(.invalidTopicException)) }
-                shard.awaitAcknowledgedEnd(of: partition) { reply(shard.trim(partition, below: offset)) }
+                shard.awaitAcknowledgedEnd(of: partition) { shard.trim(partition, below: offset, reply: reply) }
             }
         ) { [self] (answers: [Result<Offset, ErrorCode>]) in
             gathering.set(answers[0], at: place)
@@ -67,13 +79,23 @@ extension BrokerShard {
 
     /// Makes `offset`, or the high watermark if it is −1, the first readable offset of a partition.
     ///
-    /// - Returns: The new log start offset.
-    func trim(_ partition: Partition, below offset: Int64) -> Result<Offset, ErrorCode> {
-        let target: Offset
-        switch trimTarget(in: partition, below: offset) {
-        case .success(let offset): target = offset
-        case .failure(let code): return .failure(code)
+    /// - Parameter reply: Gets the new start. In a tiered partition it comes once the metadata has that start.
+    func trim(_ partition: Partition, below offset: Int64, reply: @escaping (Result<Offset, ErrorCode>) -> Void) {
+        let checked = trimTarget(in: partition, below: offset)
+        guard case .success(let target) = checked, partition.isTiered else {
+            return reply(checked.flatMap { trimLog(of: partition, below: $0) })
         }
+        guard let leader = tierWriter[partition.id] else { return reply(.failure(.notLeaderOrFollower)) }
+        leader.advanceStart(to: target, until: now.advanced(byMilliseconds: Self.trimMilliseconds)) { [self] result in
+            switch result {
+            case .success: reply(trimLog(of: partition, below: target).map { _ in partition.startOffset })
+            case .failure(.notLeader): reply(.failure(.notLeaderOrFollower))
+            case .failure: reply(.failure(.requestTimedOut))
+            }
+        }
+    }
+
+    private func trimLog(of partition: Partition, below target: Offset) -> Result<Offset, ErrorCode> {
         // Skip the checkpoint, which waits for the disk, if the log start does not move.
         guard target > partition.log.logStartOffset else { return .success(partition.log.logStartOffset) }
         do throws(LogFault) {

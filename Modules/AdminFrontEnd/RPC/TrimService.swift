@@ -62,7 +62,7 @@ extension AdminService {
                 { shard, partition, offset, reply in
                     guard let partition, partition.isLeader else { return reply(nil) }
                     shard.awaitAcknowledgedEnd(of: partition) {
-                        reply(shard.trim(partition, before: offset, validateOnly: validateOnly))
+                        shard.trim(partition, before: offset, validateOnly: validateOnly, reply: reply)
                     }
                 }
             ) { reply(($0, shard.image)) }
@@ -89,12 +89,16 @@ extension AdminService {
 }
 
 extension BrokerShard {
-    fileprivate func trim(_ partition: Partition, before offset: Int64, validateOnly: Bool) -> TrimAnswer {
-        let start = partition.log.logStartOffset
-        let result =
-            validateOnly
-            ? trimTarget(in: partition, below: offset).map { max(start, $0) } : trim(partition, below: offset)
-        return TrimAnswer(logStartOffset: start, highWatermark: partition.highWatermark, result: result)
+    fileprivate func trim(
+        _ partition: Partition, before offset: Int64, validateOnly: Bool, reply: @escaping (TrimAnswer?) -> Void
+    ) {
+        let (start, end) = (partition.startOffset, partition.highWatermark)
+        let answer = { (result: Result<Offset, ErrorCode>) in
+            let isLedElsewhere = result == .failure(.notLeaderOrFollower)
+            reply(isLedElsewhere ? nil : TrimAnswer(logStartOffset: start, highWatermark: end, result: result))
+        }
+        guard validateOnly else { return trim(partition, below: offset, reply: answer) }
+        answer(trimTarget(in: partition, below: offset).map { max(start, $0) })
     }
 }
 
@@ -119,6 +123,10 @@ extension RPCError {
             self.init(
                 kafka: code, "offset \(trim.beforeOffset) is not in \(place)",
                 remedy: "Give an offset from 0 to \(answer.highWatermark), or -1 for all.")
+        case .requestTimedOut:
+            self.init(
+                kafka: code, "the new start of \(place) has not been committed to the tier in time, and still may be",
+                remedy: "'myelin tier status' tells why. Trim again afterwards.")
         default:
             self.init(
                 kafka: code, "\(place) could not be trimmed: its disk failed", remedy: "'myelin doctor' tells more.")

@@ -9,7 +9,7 @@ public import Primitives
 public struct RangeCache: Sendable {
     /// A request that the caller must send, and then answer with `loaded` or `failed`.
     public struct Load: Sendable {
-        public let id: Int
+        let id: Int
         public let partition: PartitionID
         public let folder: PartitionFolder
         public let range: PieceRange
@@ -32,7 +32,7 @@ public struct RangeCache: Sendable {
         /// Whether a consumer has read past the range.
         var isSpent = false
 
-        var byteCount: Int { max(load.range.positions.count, RangeCache.slotByteCountMin) }
+        var byteCount: Int { RangeCache.cost(of: load.range) }
     }
 
     private struct ReadPartition: Sendable {
@@ -41,7 +41,7 @@ public struct RangeCache: Sendable {
     }
 
     /// Large enough for fewer than 300 requests a GiB, and small enough for a quick first record.
-    public static let rangeByteCountMax = 4 << 20
+    private static let rangeByteCountMax = 4 << 20
     /// With 100 ms for a request, this many ranges at a time give one partition 320 MiB/s.
     private static let windowMax = 8
     /// What a tiny range counts for, which bounds the number of ranges.
@@ -49,7 +49,7 @@ public struct RangeCache: Sendable {
     /// A reader beyond this number gets no place in the queue, and asks again with its next fetch.
     private static let queuedCountMax = 20_000
     /// How long a range is safe from the readers that wait for memory.
-    public static let leaseMilliseconds: Int64 = 2_000
+    private static let leaseMilliseconds: Int64 = 2_000
     public static let idleMilliseconds: Int64 = 30_000
     /// Bounds how long records that compaction has removed can still be served.
     private static let ageMillisecondsMax: Int64 = 300_000
@@ -78,15 +78,10 @@ public struct RangeCache: Sendable {
 
     /// - Parameter isConsumer: Whether the reader goes on from where this read ends, unlike a search for one record.
     public mutating func lookUp(_ offset: Offset, of id: PartitionID, isConsumer: Bool, at now: Instant) -> Lookup {
+        if isConsumer { spend(of: id) { $0.upperBound == offset } }
         var partition = partitions.removeValue(forKey: id) ?? ReadPartition(readAt: now)
         defer { partitions[id] = partition }
         partition.readAt = now
-        if isConsumer, let passed = partition.slots.firstIndex(where: { $0.offsets.upperBound == offset }),
-            !partition.slots[passed].isSpent, partition.slots[passed].content != nil
-        {
-            partition.slots[passed].isSpent = true
-            spent.append(partition.slots[passed].load)
-        }
         guard let index = Self.index(holding: offset, in: partition.slots) else { return .absent }
         if let content = partition.slots[index].content { return .loaded(content.batches) }
         // The window grows only for a consumer that is faster than the store.
@@ -95,6 +90,20 @@ public struct RangeCache: Sendable {
             partition.slots[index].window = min(4 * partition.slots[index].window, Self.windowMax)
         }
         return .underWay
+    }
+
+    /// Notes that a consumer goes on at `offset` without the tier.
+    public mutating func leave(at offset: Offset, of id: PartitionID) {
+        spend(of: id) { $0.lowerBound < offset && offset <= $0.upperBound }
+    }
+
+    /// Only the consumer's next read shows that it has received a range, because a response may lack room for it.
+    private mutating func spend(of id: PartitionID, where isPassed: (Range<Offset>) -> Bool) {
+        for (index, slot) in slots(of: id).enumerated() where !slot.isSpent && isPassed(slot.offsets) {
+            guard slot.content != nil else { continue }
+            partitions[id]?.slots[index].isSpent = true
+            spent.append(slot.load)
+        }
     }
 
     public func isLoaded(_ offset: Offset, of id: PartitionID) -> Bool {
@@ -119,7 +128,7 @@ public struct RangeCache: Sendable {
         _ range: PieceRange, in folder: PartitionFolder, for offset: Offset, of id: PartitionID, at now: Instant
     ) -> Load? {
         guard let gap = gap(after: offset, in: id), range.offsets.contains(gap.offset) else { return nil }
-        let needed = max(range.positions.count, Self.slotByteCountMin)
+        let needed = Self.cost(of: range)
         while byteCount + needed > capacity, let victim = spent.first { remove(victim) }
         guard byteCount + needed <= capacity else { return nil }
         byteCount += needed
@@ -143,7 +152,7 @@ public struct RangeCache: Sendable {
     /// The next queued range, if there is memory for it. Spent ranges make room first, then those past their lease.
     public mutating func nextLoad(at now: Instant) -> Load? {
         guard let next = queued.first else { return nil }
-        let needed = max(next.range.positions.count, Self.slotByteCountMin)
+        let needed = Self.cost(of: next.range)
         while byteCount > 0, byteCount + needed > capacity {
             guard let victim = spent.first ?? oldest(ifOver: Self.leaseMilliseconds, at: now) else { return nil }
             remove(victim)
@@ -175,6 +184,8 @@ public struct RangeCache: Sendable {
     }
 
     // MARK: Slots
+
+    private static func cost(of range: PieceRange) -> Int { max(range.positions.count, slotByteCountMin) }
 
     private func slots(of id: PartitionID) -> [Slot] { partitions[id]?.slots ?? [] }
 

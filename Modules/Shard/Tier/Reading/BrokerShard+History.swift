@@ -124,7 +124,7 @@ private struct TimeSearch {
         let query = TierQuery(from: max(offset, partition.startOffset), atOrAfter: timestamp)
         guard query.offset < partition.log.logStartOffset, partition.tierHolds(query.offset),
             let newest = partition.tierPointer?.newestTime, newest >= timestamp,
-            let folder = partition.tierFolder?.partition(partition.id.index)
+            let folder = partition.objectFolder
         else { return shard.searchLog(of: partition, timestamp, below: bound, reply) }
         let goOn = { (next: Offset) in
             _ = shard.schedule(afterMilliseconds: 0) { find(timestamp, from: next, reply: reply) }

@@ -3,9 +3,12 @@
 internal import Metadata
 package import Primitives
 internal import StorageEngine
+internal import Tiering
 
 extension Partition {
     package var isTiered: Bool { tierFolder != nil }
+
+    var objectFolder: PartitionFolder? { tierFolder?.partition(id.index) }
 
     /// The first offset that clients may read, from the tier or from the log. `log.logStartOffset` is the local start.
     package var startOffset: Offset {

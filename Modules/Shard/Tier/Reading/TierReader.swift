@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
 internal import NodeRuntime
 internal import ObjectStorage
 internal import Primitives
@@ -63,6 +62,9 @@ final class TierReader {
 
     func abandon() { indexes.abandon() }
 
+    /// Notes that a consumer reads `offset` from the log, which frees the range that has led it there.
+    func leave(at offset: Offset, of id: PartitionID) { cache.leave(at: offset, of: id) }
+
     func isLoaded(_ offset: Offset, of id: PartitionID) -> Bool { cache.isLoaded(offset, of: id) }
 
     /// Waits for the batches around `offset`. The reply is nil if the tier does not hold that offset, or if a load
@@ -104,7 +106,7 @@ final class TierReader {
         then use: @escaping (PieceRange, PartitionFolder) -> Void
     ) {
         let place = Place(partition: partition.id, offset: offset, isAhead: isAhead)
-        guard let folder = partition.tierFolder?.partition(partition.id.index), planning.count < Self.planningCountMax,
+        guard let folder = partition.objectFolder, planning.count < Self.planningCountMax,
             planning.insert(place).inserted
         else { return }
         let done = { [self] (range: PieceRange?) in
@@ -129,7 +131,7 @@ final class TierReader {
     private func start(_ load: RangeCache.Load) {
         let range = load.range
         shard.metrics.tier.readAheadByteCount = cache.byteCount
-        get(range.piece.name, range.positions, of: load.partition, in: load.folder) { bytes throws(TierFormatError) in
+        get(load.folder.path(of: range.piece.name), range.positions, of: load.partition) { bytes throws(TierFormatError) in
             try range.verify(bytes)
         } reply: { [self] batches in
             if let batches { cache.loaded(load, batches, at: shard.now) } else { cache.failed(load) }
@@ -146,56 +148,54 @@ final class TierReader {
         shard.schedule(afterMilliseconds: Self.tickMilliseconds) { [self] in
             isTicking = false
             cache.expire(at: shard.now)
-            indexes.expire(isIdle: cache.isEmpty)
             startLoads()
             shard.metrics.tier.readAheadByteCount = cache.byteCount
-            if !cache.isEmpty || !indexes.isEmpty { tick() }
+            if cache.isEmpty { indexes.forgetAll() } else { tick() }
         }
     }
 
     // MARK: Requests
 
-    /// Gets a part of an object, and decodes it away from the loop. After a failure the reply is nil, and comes late.
+    /// Gets a part of a piece, and decodes it away from the loop. After a failure the reply is nil, and comes late.
     func get<Value: Sendable>(
-        _ name: ObjectName, _ positions: Range<Int>, of id: PartitionID, in folder: PartitionFolder,
+        _ path: String, _ positions: Range<Int>, of id: PartitionID,
         decode: @escaping @Sendable (SharedBytes) throws(TierFormatError) -> Value, reply: @escaping (Value?) -> Void
     ) {
-        let path = folder.path(of: name)
-        let fail = { [self] in _ = shard.schedule(afterMilliseconds: Self.pauseMilliseconds) { reply(nil) } }
-        guard let store = shard.store else {
-            shard.logger.error("\(path) cannot be read: this broker has no myelin.store.url", limitedBy: "no store")
-            return fail()
-        }
+        let fail = { [self] (fault: TierFault) in pause(after: fault) { reply(nil) } }
+        guard let store = shard.store else { return fail(.noStore) }
         tick()
         store.get(path, positions) { [self] outcome in
             switch outcome {
             case .failure(let fault):
-                if fault.kind == .missing { noteMissing(path, of: id) }
-                fail()
+                guard fault.kind == .missing, isLost(path, of: id) else { return fail(.store(fault)) }
+                shard.metrics.tier.damagedReadCount += 1
+                fail(.missing(path))
             case .success(let bytes):
                 store.compute({ Result { () throws(TierFormatError) in try decode(bytes) } }) { [self] decoded in
                     switch decoded {
                     case .success(let value): reply(value)
                     case .failure(let error):
-                        noteDamage("\(path) \(error)")
-                        fail()
+                        shard.metrics.tier.damagedReadCount += 1
+                        fail(.unreadable(path, error))
                     }
                 }
             }
         }
     }
 
-    /// Compaction or retention may have just replaced the object. It is lost only if readers keep being sent to it.
-    private func noteMissing(_ path: String, of id: PartitionID) {
+    /// Logs a fault, unless it is the store's, which the port logs. Then it runs `body` after a pause.
+    func pause(after fault: TierFault, then body: @escaping () -> Void) {
+        shard.schedule(afterMilliseconds: Self.pauseMilliseconds, body)
+        if case .store = fault { return }
+        shard.logger.error("readers of the tier are held up: \(fault)", limitedBy: "tier readers")
+    }
+
+    /// Compaction or retention may have just replaced a missing piece. It is lost only if readers keep being sent to it.
+    private func isLost(_ path: String, of id: PartitionID) -> Bool {
         indexes.distrustManifest(of: id)
         if missingSince.count >= Self.missingCountMax { missingSince = [:] }
         let since = missingSince[path] ?? shard.now
         missingSince[path] = since
-        if since.advanced(byMilliseconds: Self.missingMilliseconds) <= shard.now { noteDamage("\(path) is missing") }
-    }
-
-    private func noteDamage(_ sentence: String) {
-        shard.metrics.tier.damagedReadCount += 1
-        shard.logger.error("readers of the tier are held up: \(sentence)", limitedBy: "tier damage")
+        return since.advanced(byMilliseconds: Self.missingMilliseconds) <= shard.now
     }
 }
