@@ -73,7 +73,8 @@ final class TierIndexes {
     private func pointer(of partition: Partition, in folder: PartitionFolder, holding offset: Offset) -> TierPointer? {
         // A leader has its latest manifest in memory.
         guard !partition.isLeader, let current = partition.tierPointer else { return partition.tierPointer }
-        if let known = recent[partition.id], known.folder == folder, known.until > shard.now, offset < known.pointer.end {
+        if let known = recent[partition.id], known.folder == folder, known.until > shard.now, offset < known.pointer.end
+        {
             return known.pointer
         }
         recent[partition.id] = (current, folder, shard.now.advanced(byMilliseconds: Self.staleMillisecondsMax))

@@ -131,7 +131,8 @@ final class TierReader {
     private func start(_ load: RangeCache.Load) {
         let range = load.range
         shard.metrics.tier.readAheadByteCount = cache.byteCount
-        get(load.folder.path(of: range.piece.name), range.positions, of: load.partition) { bytes throws(TierFormatError) in
+        get(load.folder.path(of: range.piece.name), range.positions, of: load.partition) {
+            bytes throws(TierFormatError) in
             try range.verify(bytes)
         } reply: { [self] batches in
             if let batches { cache.loaded(load, batches, at: shard.now) } else { cache.failed(load) }
