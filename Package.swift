@@ -399,8 +399,8 @@ let unitTests: [Target] = [
         [
             "Primitives", "RecordBatch", "KafkaProtocol", "KafkaAdminProtocol", "WireProtocol", "AdminProtocol",
             "StorageEngine", "ClusterSecurity", "Settings", "Metadata", "ClusterControl", "SchemaRegistry", "Transport",
-            "Telemetry", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard", "KafkaFrontEnd",
-            "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
+            "ObjectStorage", "Telemetry", "AdminClient", "NodeRuntime", "AdminPort", "ControllerNode", "Shard",
+            "KafkaFrontEnd", "AdminFrontEnd", "BrokerNode", "Simulation", "TestNode",
         ]),
     tests("Tables", ["Primitives", "AdminClient", "MyelinClient", "Tables", "TestNode"]),
     tests("UsageStore", ["Primitives", "Metering", "Usage", "UsageStore", "GRDB"]),

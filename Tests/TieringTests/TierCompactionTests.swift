@@ -25,7 +25,8 @@ private struct CompactedTier {
         policy.pieceByteCount = 1_500
         // Every other seed has a map of seven keys, which ends passes inside of batches.
         let limits = CompactionLimits(mapByteCountMax: seed % 2 == 0 ? 200 : 1 << 20)
-        terms = .init(configuration, policy: policy, limits: limits, localStart: .zero, secret: (1, 2), at: Timestamp(0))
+        terms = .init(
+            configuration, policy: policy, limits: limits, localStart: .zero, secret: (1, 2), at: Timestamp(0))
         var open: [Int64: Offset] = [:]
         for _ in 0..<150 {
             let producer = Int64(entropy.index(below: 3))
@@ -59,7 +60,8 @@ private struct CompactedTier {
     mutating func endTransaction(of producer: Int64, from first: Offset) {
         let (id, isAborted) = (ProducerID(producer), entropy.chance(1, in: 2))
         if isAborted {
-            aborted.append(AbortedTransaction(producerID: id, firstOffset: first, lastOffset: end, lastStableOffset: end))
+            aborted.append(
+                AbortedTransaction(producerID: id, firstOffset: first, lastOffset: end, lastStableOffset: end))
         }
         history.append(
             BatchBuilder.endTransaction(

@@ -83,10 +83,12 @@ package struct ShardStore {
         case .began(let fault):
             shard.logger.error(
                 "the object store \(location) fails, so new records stay on the local disk: \(fault.sentence)",
-                limitedBy: "the object store fails")
-        case .ended(let seconds):
+                limitedBy: "store \(fault.kind)")
+        case .ended(let outage):
+            let seconds = max(0, now.rawValue - outage.since.rawValue) / 1_000
             shard.logger.notice(
-                "the object store \(location) works again after \(seconds) s", limitedBy: "the object store works")
+                "the object store \(location) works again after \(seconds) s",
+                limitedBy: "store no longer \(outage.fault.kind)")
         case nil: break
         }
     }

@@ -14,7 +14,7 @@ package struct StoreOutage: Equatable, Sendable {
 package struct StoreHealth: Sendable {
     package enum Change: Equatable, Sendable {
         case began(ObjectStoreFault)
-        case ended(seconds: Int64)
+        case ended(StoreOutage)
     }
 
     /// The failures of one operation since its last success.
@@ -51,7 +51,7 @@ package struct StoreHealth: Sendable {
         }
         switch (before, outage(at: now)) {
         case (nil, let outage?): return .began(outage.fault)
-        case (let outage?, nil): return .ended(seconds: max(0, now.rawValue - outage.since.rawValue) / 1_000)
+        case (let outage?, nil): return .ended(outage)
         default: return nil
         }
     }

@@ -8,11 +8,12 @@ import Testing
 @Suite("which partition is compacted next")
 struct CleanerScheduleTests {
     private static func candidate(
-        _ index: Int32, dirty: Int64, clean: Int64 = 100, isInternal: Bool = false, isOverdue: Bool = false
+        _ index: Int32, dirty: Int64, clean: Int64 = 100, isInternal: Bool = false, isOverdue: Bool = false,
+        isTiered: Bool = false
     ) -> CompactionCandidate {
         CompactionCandidate(
             partition: PartitionID(topic: TopicID(high: 0, low: 1), index: PartitionIndex(index)), topic: "t",
-            isInternal: isInternal,
+            isInternal: isInternal, isTiered: isTiered,
             status: CompactionStatus(
                 firstDirty: .zero, end: Offset(1), cleanByteCount: clean, dirtyByteCount: dirty, isOverdue: isOverdue,
                 isDue: true))
@@ -35,6 +36,18 @@ struct CleanerScheduleTests {
             candidates.removeAll { $0.partition == next.partition }
         }
         #expect(order == [3, 2, 1, 0])
+    }
+
+    @Test("after a fault of the store the logs go on, all tiers rest, and then another tier goes first")
+    func storeFault() {
+        var schedule = CleanerSchedule(restMilliseconds: 10)
+        let all = [
+            Self.candidate(0, dirty: 900, isTiered: true), Self.candidate(1, dirty: 90, isTiered: true),
+            Self.candidate(2, dirty: 9),
+        ]
+        schedule.ended(all[0], .storeFailed, at: at(0))
+        #expect([9, 10, 30].map { schedule.next(of: all, at: at($0))?.partition.index.rawValue } == [2, 1, 0])
+        #expect(schedule.uncleanable.isEmpty)
     }
 
     @Test("a partition that fails is named, waits longer each time, and holds up no other")
