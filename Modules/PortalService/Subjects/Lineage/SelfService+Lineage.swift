@@ -176,11 +176,10 @@ extension SelfService {
         return try await walk(try await starts(ofTopics: names, in: environment))
     }
 
-    /// When each tenant's name was last freed.
+    /// For each freed name of a tenant, when the last reports of its former bearer have surely arrived.
     private func freedNames() async throws -> [String: Timestamp] {
-        try await store.read {
-            Dictionary(try $0.page(FreedName.self, atMost: .max).map { ($0.id, $0.freedAt) }) { $1 }
-        }
+        let names = try await store.read { try $0.page(FreedName.self, atMost: .max) }
+        return Dictionary(names.map { ($0.id, $0.freedAt.advanced(byMilliseconds: Self.lateReportMilliseconds)) }) { $1 }
     }
 }
 

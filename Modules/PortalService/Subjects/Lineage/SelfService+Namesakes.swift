@@ -8,8 +8,8 @@ internal import UsageStore
 
 // Usage is kept by name and outlives a topic. This tells a topic's own use from that of earlier topics of its name.
 extension SelfService {
-    /// Brokers report the last use of a deleted topic for up to this long.
-    private static let lateReportMilliseconds: Int64 = 60_000
+    /// Brokers report the last use of a deleted topic or tenant for up to this long.
+    static let lateReportMilliseconds: Int64 = 60_000
 
     /// Whether an earlier topic of the same name was used in this month, so that the month's costs include it.
     package func sharesMonthWithNamesake(_ topic: OwnedTopic) async throws -> Bool {
