@@ -16,13 +16,10 @@ struct APIServer: Sendable {
     let identity: Identity
     /// Far above the needs of people and pipelines; it only stops runaway clients.
     private let uses = UseLimit(perSecond: 1_000, burst: 10_000)
-    private var document = OpenAPIDocument([], pages: [])
 
     init(service: SelfService, identity: Identity) {
         self.service = service
         self.identity = identity
-        let pages = PortalPages(service: service, identity: identity)
-        document = OpenAPIDocument(routes, pages: Subject.all.flatMap { $0.pages(pages) })
     }
 
     /// All that the API does.
@@ -31,8 +28,12 @@ struct APIServer: Sendable {
     }
 
     private var documentRoutes: [Route] {
-        [
-            Route(.get, "openapi.json", "This document", .anybody) { [document] _ in document }
+        let document = Lazy {
+            let pages = PortalPages(service: service, identity: identity)
+            return OpenAPIDocument(routes, pages: Subject.all.flatMap { $0.pages(pages) })
+        }
+        return [
+            Route(.get, "openapi.json", "This document", .anybody) { _ in document.value }
                 .offered(gap: "It describes the API itself.")
         ]
     }

@@ -59,8 +59,8 @@ struct Route: Sendable {
     ) {
         (self.method, self.path, self.summary, self.access, self.query) = (method, path, summary, access, query)
         (body, replies, self.isVersioned) = (Body.self, Answer.kinds, isVersioned)
-        let reader = BodyReader<Body>()
-        answer = { try await handle($0, reader.read($0)) }
+        let reader = Lazy { BodyReader<Body>() }
+        answer = { try await handle($0, reader.value.read($0)) }
     }
 }
 

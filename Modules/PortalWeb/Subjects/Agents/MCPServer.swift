@@ -31,11 +31,11 @@ struct MCPServer: Sendable {
     private static let caching: JSONValue = ["ttlMs": 3_600_000, "cacheScope": "private"]
 
     private let api: APIServer
-    private let tools: [AgentTool]
+    private let tools: Lazy<[AgentTool]>
 
     init(api: APIServer, routes: [Route]) {
         self.api = api
-        tools = AgentTool.all(of: routes)
+        tools = Lazy { AgentTool.all(of: routes) }
     }
 
     func add(to router: Router<PortalContext>) {
@@ -96,10 +96,10 @@ struct MCPServer: Sendable {
         case "ping" where message.version == nil:
             return [:]
         case "tools/list":
-            let usable = tools.filter { $0.route.changesNothing || !caller.isReadOnly }
+            let usable = tools.value.filter { $0.route.changesNothing || !caller.isReadOnly }
             return Self.caching.adding(["tools": .array(usable.map(\.document))])
         case "tools/call":
-            guard let tool = tools.first(where: { $0.name == message.params["name"]?.stringValue }) else {
+            guard let tool = tools.value.first(where: { $0.name == message.params["name"]?.stringValue }) else {
                 throw MCPError(.invalidParams, "there is no such tool: tools/list tells what there is")
             }
             switch message.params["arguments"] ?? .null {
