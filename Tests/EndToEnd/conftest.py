@@ -11,9 +11,9 @@ from object_store import Bucket, S3Server
 counter = itertools.count()
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def shared_node():
-    """One node for all tests that only use it."""
+    """One node for the tests of a file that only use it."""
     node = Node(settings={"group.initial.rebalance.delay.ms": 100}).start()
     yield node
     node.close()
@@ -40,9 +40,9 @@ def own_node():
         one.close()
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def shared_cluster():
-    """Three brokers in three racks and three controllers, for all tests that leave them as they were."""
+    """Three brokers in three racks and three controllers, for the tests of a file that leave them as they were."""
     cluster = Cluster(racks=["a", "b", "c"])
     try:
         yield cluster.start()

@@ -15,11 +15,12 @@ def answered(answer, status=200):
 
 
 def until(look, seconds=30):
-    """The first true value that `look` returns."""
-    deadline = time.monotonic() + seconds
+    """The first true value that `look` returns. It looks ever less often, so as not to slow down what it waits for."""
+    start = time.monotonic()
     while not (found := look()):
-        assert time.monotonic() < deadline, f"waited for {seconds} s"
-        time.sleep(0.05)
+        waited = time.monotonic() - start
+        assert waited < seconds, f"waited for {seconds} s"
+        time.sleep(min(0.05 + waited / 4, 1))
     return found
 
 

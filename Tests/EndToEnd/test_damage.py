@@ -1,54 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
 """Files that a crash cut short, and files that rotted: what was whole is there, what was not is said, nothing is invented."""
 
-import shutil
+from contextlib import closing
 
 import pytest
 import wire
 from node import Node
 from test_clients import create
 from test_durability import read_all
-from test_records import produce
 
 KAFKA_STORAGE_ERROR = 56
 COUNT = 40
 # The journal would mend what these tests damage after a kill; test_durability.py shows that.
 NO_JOURNAL = {"myelin.journal.bytes": 0}
-
-
-@pytest.fixture(scope="module")
-def killed(tmp_path_factory):
-    """The data folder of a killed node, where each record of one partition is a batch of its own, and their ends."""
-    folder = tmp_path_factory.mktemp("killed")
-    node = Node(data=folder, settings=NO_JOURNAL).start()
-    create(node, "log")
-    with wire.Connection(node.kafka_port) as connection:
-        for number in range(COUNT):
-            batch = wire.batch([wire.record(b"record %d " % number + b"." * (number * 3))])
-            assert wire.produce(connection, "log", batch) == (0, number)
-    node.kill()
-    content = (folder / "log-0" / "00000000000000000000.log").read_bytes()
-    ends, position = [], 0
-    while content[position + 16] == 2:
-        position += 12 + int.from_bytes(content[position + 8:position + 12], "big")
-        ends.append(position)
-    assert len(ends) == COUNT
-    return folder, ends
+TAILS = [(how, sample) for how in ("cut", "zeros", "garbage") for sample in range(27)]
+DERIVED_FILES = [
+    (how, name) for how in ("missing", "empty", "garbage")
+    for name in ("*.index", "*.timeindex", "checkpoint", "leader-epoch-checkpoint", "*.snapshot")]
+CASES = TAILS + DERIVED_FILES
+SEGMENT = "00000000000000000000.log"
 
 
 def values(count):
     return [(number, b"record %d " % number + b"." * (number * 3)) for number in range(count)]
 
 
-def restarted(killed, tmp_path, damage):
-    """A node on a copy of the folder after `damage` was done to its log."""
-    folder = tmp_path / "copy"
-    shutil.copytree(killed[0], folder)
-    path = folder / "log-0" / "00000000000000000000.log"
-    content = bytearray(path.read_bytes())
-    content = damage(content)
-    path.write_bytes(content)
-    return Node(data=folder).start()
+def batch_ends(content):
+    ends, position = [], 0
+    while content[position + 16] == 2:
+        position += 12 + int.from_bytes(content[position + 8:position + 12], "big")
+        ends.append(position)
+    assert len(ends) == COUNT
+    return ends
 
 
 def cuts(ends):
@@ -58,26 +41,57 @@ def cuts(ends):
     return [start + size * step // 23 for step in range(23)] + [ends[-2] + 8, ends[-2] + 12, ends[-2] + 17, ends[-1] - 4]
 
 
-@pytest.mark.parametrize("sample", range(27))
-@pytest.mark.parametrize("how", ["cut", "zeros", "garbage"])
-def test_a_damaged_tail(killed, tmp_path, sample, how):
-    ends = killed[1]
-    cut = cuts(ends)[sample]
+def damage_tail(segment, how, cut, end):
+    content = segment.read_bytes()
+    rest = b"" if how == "cut" else (b"\0" if how == "zeros" else b"\xa5") * (end - cut) + content[end:]
+    segment.write_bytes(content[:cut] + rest)
 
-    def damage(content):
-        if how == "cut":
-            return content[:cut]
-        tail = ends[-1] - cut
-        return content[:cut] + (b"\0" * tail if how == "zeros" else b"\xa5" * tail) + content[ends[-1]:]
 
-    whole = sum(end <= cut for end in ends)
-    node = restarted(killed, tmp_path, damage)
-    try:
+def damage_file(path, how):
+    match how:
+        case "missing": path.unlink()
+        case "empty": path.write_bytes(b"")
+        case "garbage": path.write_bytes(b"\xa5" * max(64, path.stat().st_size))
+
+
+@pytest.fixture(scope="module")
+def recovered():
+    """A node that was killed and has started again, with a partition for each of `CASES`. And the ends of their batches."""
+    with closing(Node(settings=NO_JOURNAL)) as node:
+        create(node.start(), "log", len(CASES))
         with wire.Connection(node.kafka_port) as connection:
-            assert wire.produce(connection, "log", wire.batch([wire.record(b"next")])) == (0, whole)
-        assert read_all(node, "log") == values(whole) + [(whole, b"next")]
-    finally:
-        node.close()
+            for number, value in values(COUNT):
+                batch = wire.batch([wire.record(value)])
+                for partition in range(len(CASES)):
+                    assert wire.produce(connection, "log", batch, partition, acks=1) == (0, number)
+        node.kill()
+        ends = batch_ends((node.data / "log-0" / SEGMENT).read_bytes())
+        for partition, (how, sample) in enumerate(TAILS):
+            damage_tail(node.data / f"log-{partition}" / SEGMENT, how, cuts(ends)[sample], ends[-1])
+        for how, name in DERIVED_FILES:
+            for path in (node.data / f"log-{CASES.index((how, name))}").glob(name):
+                damage_file(path, how)
+        node.settings = {}
+        yield node.start(), ends
+
+
+def goes_on_after(node, case, count):
+    """The partition of the case has its first `count` records, and takes the next."""
+    partition = CASES.index(case)
+    with wire.Connection(node.kafka_port) as connection:
+        assert wire.produce(connection, "log", wire.batch([wire.record(b"next")]), partition) == (0, count)
+    assert read_all(node, "log", partition) == values(count) + [(count, b"next")]
+
+
+@pytest.mark.parametrize(("how", "sample"), TAILS)
+def test_a_damaged_tail(recovered, how, sample):
+    node, ends = recovered
+    goes_on_after(node, (how, sample), sum(end <= cuts(ends)[sample] for end in ends))
+
+
+@pytest.mark.parametrize(("how", "name"), DERIVED_FILES)
+def test_files_made_from_the_log_are_made_again(recovered, how, name):
+    goes_on_after(recovered[0], (how, name), COUNT)
 
 
 def fetch(connection, topic, offset):
@@ -153,21 +167,3 @@ def test_a_rotten_batch_header_inside_a_log_is_reported_and_refused_and_not_cut(
         assert code == 0 and b"199 xxx" in records
     assert log.read_bytes()[: len(content)] == bytes(content), "the segment was changed"
     node.says(f"{topic}-0: offsets 1..<2 are damaged")
-
-
-@pytest.mark.parametrize("name", ["*.index", "*.timeindex", "checkpoint", "leader-epoch-checkpoint", "*.snapshot"])
-@pytest.mark.parametrize("how", ["missing", "empty", "garbage"])
-def test_files_made_from_the_log_are_made_again(killed, tmp_path, name, how):
-    folder = tmp_path / "copy"
-    shutil.copytree(killed[0], folder)
-    for path in (folder / "log-0").glob(name):
-        match how:
-            case "missing": path.unlink()
-            case "empty": path.write_bytes(b"")
-            case "garbage": path.write_bytes(b"\xa5" * max(64, path.stat().st_size))
-    node = Node(data=folder).start()
-    try:
-        assert produce(node, "log", ["next"]) == [COUNT]
-        assert read_all(node, "log") == values(COUNT) + [(COUNT, b"next")]
-    finally:
-        node.close()

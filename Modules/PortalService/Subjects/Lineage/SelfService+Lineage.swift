@@ -179,7 +179,9 @@ extension SelfService {
     /// For each freed name of a tenant, when the last reports of its former bearer have surely arrived.
     private func freedNames() async throws -> [String: Timestamp] {
         let names = try await store.read { try $0.page(FreedName.self, atMost: .max) }
-        return Dictionary(names.map { ($0.id, $0.freedAt.advanced(byMilliseconds: Self.lateReportMilliseconds)) }) { $1 }
+        return Dictionary(names.map { ($0.id, $0.freedAt.advanced(byMilliseconds: Self.lateReportMilliseconds)) }) {
+            $1
+        }
     }
 }
 
