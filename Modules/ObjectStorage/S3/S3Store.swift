@@ -96,12 +96,21 @@ public actor S3Store: ObjectStore {
     }
 
     public nonisolated func hazards() async throws(ObjectStoreFault) -> [String] {
-        let (versioning, lifecycle) = (try await setting("versioning"), try await setting("lifecycle"))
+        guard let versioning = try await setting("versioning"), let lifecycle = try await setting("lifecycle") else {
+            // Throws if the store denies more than its settings.
+            _ = try await list(Self.probeName, after: nil)
+            return [
+                "the bucket's versioning and lifecycle rules cannot be checked without the permissions "
+                    + "s3:GetBucketVersioning and s3:GetLifecycleConfiguration"
+            ]
+        }
         return BucketSettings(versioning: versioning, lifecycle: lifecycle).hazards(below: prefix)
     }
 
-    private nonisolated func setting(_ name: String) async throws(ObjectStoreFault) -> [UInt8] {
+    /// Nil if the credentials may not read it.
+    private nonisolated func setting(_ name: String) async throws(ObjectStoreFault) -> [UInt8]? {
         let answer = try await send("GET", nil, query: [name: ""])
+        guard answer.code != "AccessDenied" else { return nil }
         // The bucket has no such setting, or the server does not know it.
         if answer.code != "NoSuchLifecycleConfiguration" { try answer.require([200, 501]) }
         return answer.body.array
