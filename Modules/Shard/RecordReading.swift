@@ -92,12 +92,14 @@ extension BrokerShard {
     ///
     /// It skips markers, records of aborted transactions and offsets that compaction has removed. It decodes the
     /// record, because a batch header has only the first and the largest timestamp.
+    ///
+    /// - Parameter waitsForStore: If false, only what is in memory of the tier is looked at.
     package func firstRecord(
-        in partition: Partition, from offset: Offset,
+        in partition: Partition, from offset: Offset, waitsForStore: Bool = false,
         reply: @escaping (Result<TimestampedOffset?, RecordReadFailure>) -> Void
     ) {
         guard offset >= partition.log.logStartOffset || !partition.tierHolds(offset) else {
-            return firstRecord(inTierOf: partition, from: offset, reply: reply)
+            return firstRecord(inTierOf: partition, from: offset, waits: waitsForStore, reply: reply)
         }
         readBatch(of: partition, from: offset) { [self] result in
             do {
@@ -125,9 +127,11 @@ extension BrokerShard {
     }
 
     /// While the store is slow, the reply is a record at `offset` without a time, so that the lag can still be counted.
-    private func firstRecord(inTierOf partition: Partition, from offset: Offset, reply: @escaping SearchReply) {
-        readTier(partition, from: offset, byteCountMax: 1, withinMilliseconds: Self.unreadRecordMilliseconds) {
-            [self] run in
+    private func firstRecord(
+        inTierOf partition: Partition, from offset: Offset, waits: Bool, reply: @escaping SearchReply
+    ) {
+        let milliseconds = waits && store?.outage == nil ? Self.unreadRecordMilliseconds : 0
+        readTier(partition, from: offset, byteCountMax: 1, withinMilliseconds: milliseconds) { [self] run in
             guard let run else {
                 return reply(.success(TimestampedOffset(offset: offset, timestamp: .none, leaderEpoch: .none)))
             }
@@ -139,7 +143,9 @@ extension BrokerShard {
                     return reply(.success(record))
                 }
             } catch { return reply(.failure(.unreadable(at: offset))) }
-            schedule(afterMilliseconds: 0) { [self] in firstRecord(in: partition, from: run.nextOffset, reply: reply) }
+            schedule(afterMilliseconds: 0) { [self] in
+                firstRecord(in: partition, from: run.nextOffset, waitsForStore: waits, reply: reply)
+            }
         }
     }
 

@@ -135,7 +135,10 @@ struct LagSurvey: Sendable {
         if let known, known.holds(in: bounds) { return Finding(bounds: bounds, unread: known) }
         guard readCount < limits.readCountMax else { return Finding(bounds: bounds) }
         readCount += 1
-        let question = PartitionQuestion(topic: position.topic, partition: position.partition.index, offset: committed)
+        // The lookups follow each other, so slow ones must leave time for the rest.
+        let question = PartitionQuestion(
+            topic: position.topic, partition: position.partition.index, offset: committed,
+            waitsForStore: .now + .seconds(3) < deadline)
         let answer: Result<PartitionAnswer, RecordReadFailure>? =
             await shards.answer(of: position.owner, by: deadline) { shard, reply in
                 shard.look(up: question, in: shard.partitions[position.partition], reply: reply)

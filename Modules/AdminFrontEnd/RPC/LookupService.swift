@@ -16,6 +16,8 @@ struct PartitionQuestion: Hashable, Sendable {
     var timestamp: Timestamp?
     /// Find the first record at or after this offset, and its time.
     var offset: Offset?
+    /// Whether the search from `offset` may wait for the object store.
+    var waitsForStore = true
 }
 
 /// What the leader of a partition said of it.
@@ -133,7 +135,8 @@ extension BrokerShard {
             return reply(.success(PartitionAnswer(partition)))
         }
         // If the offset has been trimmed away, start at the log start.
-        firstRecord(in: partition, from: max(partition.startOffset, offset)) { found in
+        let start = max(partition.startOffset, offset)
+        firstRecord(in: partition, from: start, waitsForStore: question.waitsForStore) { found in
             reply(
                 found.map { record in
                     var answer = PartitionAnswer(partition)

@@ -67,15 +67,16 @@ final class TierReader {
 
     func isLoaded(_ offset: Offset, of id: PartitionID) -> Bool { cache.isLoaded(offset, of: id) }
 
-    /// Waits for the batches around `offset`. The reply is nil if the tier does not hold that offset, or if a load
-    /// fails after `deadline`.
+    /// Waits for the batches around `offset`. The reply is nil if the tier does not hold that offset, or if they are
+    /// still absent when a load ends after `deadline`.
     func awaitBatches(
         at offset: Offset, of partition: Partition, until deadline: Instant, reply: @escaping (VerifiedBatches?) -> Void
     ) {
-        guard partition.tierHolds(offset), shard.partitions[partition.id] === partition, !shard.isDraining,
-            shard.now < deadline
-        else { return reply(nil) }
-        if let found = batches(at: offset, of: partition, isConsumer: false) { return reply(found) }
+        guard partition.tierHolds(offset), shard.partitions[partition.id] === partition, !shard.isDraining else {
+            return reply(nil)
+        }
+        let found = batches(at: offset, of: partition, isConsumer: false)
+        guard found == nil, shard.now < deadline else { return reply(found) }
         let watch = shard.nextWatch()
         partition.watch(watch, readsCommitted: false) { [self] in
             partition.unwatch(watch)
