@@ -128,16 +128,16 @@ struct ManifestTests {
         #expect(draft.replaced.map(\.offset.rawValue) == [10, 20, 0])
     }
 
-    @Test("with a million pieces a commit writes one object of about 60 KB")
-    func millionPieces() throws {
+    @Test("with the thousand pages of a million pieces, a commit writes one object of about 60 KB")
+    func manyPages() {
         var draft = ManifestDraft(after: Manifest(of: outline, at: .zero))
-        draft.append((0..<1_000_000).map { entry($0..<$0 + 1) }, epochs: [])
-        _ = draft.seal { name(.page, at: $0.rawValue) }
+        // A page's entry has the same size whatever the page lists, so small pages will do.
+        draft.append((0..<2_000).map { entry($0..<$0 + 1) }, epochs: [])
+        _ = draft.seal(pieceCountMax: 2) { name(.page, at: $0.rawValue) }
         draft = ManifestDraft(after: draft.manifest)
-        draft.append([entry(1_000_000..<1_000_001)], epochs: [])
+        draft.append([entry(2_000..<2_001)], epochs: [])
         let pages = draft.seal { name(.page, at: $0.rawValue) }
-        #expect(pages.isEmpty && draft.replaced.isEmpty)
-        #expect(draft.manifest.pieceCount == 1_000_001)
-        #expect(draft.manifest.encoded(as: .manifest(epoch: .zero, sequence: 2)).count < 64_000)
+        #expect(pages.isEmpty && draft.replaced.isEmpty && draft.manifest.pages.count == 1_000)
+        #expect(draft.manifest.encoded(as: .manifest(epoch: .zero, sequence: 2)).count < 61_000)
     }
 }
