@@ -38,6 +38,10 @@ final class ScriptedNode: Sendable {
         var unregistered: [NodeID] = []
         var isBalanced = false
         var levels: [Admin.FeatureUpdateRequest] = []
+        /// The answers to flushes, in order. The last one repeats.
+        var flushes: [[Admin.TierPartition]] = []
+        var flushed: [[PartitionIndex]] = []
+        var restores: [Admin.TopicRestoreRequest] = []
     }
 
     private let group: ShardLoopGroup
@@ -118,6 +122,7 @@ final class SharedState: Sendable {
         service.on(Admin.groupLag) { _, _ in .with { $0.groups = [.billing] } }
         service.on(Admin.groupOffsetReset) { [self] request, _ in reset(request) }
         registerCluster(in: &service)
+        registerTier(in: &service)
         return service
     }
 

@@ -109,6 +109,8 @@ struct UsageTests {
         ["budget", "set"], ["budget", "remove"], ["lineage"], ["completeness"], ["objective", "show"],
         ["objective", "set"], ["idle"], ["retire", "start"], ["retire", "list"], ["retire", "show"],
         ["retire", "advance"], ["retire", "keep"], ["retire", "restore"], ["retire", "purge"],
+        ["tier", "status"], ["tier", "flush"], ["tier", "check"], ["tier", "verify"], ["tier", "list"],
+        ["tier", "purge"], ["topic", "restore"],
     ]
 
     // One after the other: all at once they would keep nodes and portals of other tests from answering in time.

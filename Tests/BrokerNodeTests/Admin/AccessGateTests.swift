@@ -56,7 +56,7 @@ private let everybody: Set = ["ConfigList", "GroupList", "Registry", "Transactio
 private let aboutResources: Set = [
     "TopicList", "TopicDescribe", "TopicCreate", "TopicAlter", "TopicDelete", "TopicTrim", "PartitionList",
     "GroupDescribe", "GroupLag", "GroupOffsetReset", "GroupDelete", "ConfigDescribe", "ConfigAlter", "ConfigExplain",
-    "TransactionDescribe", "TransactionAbort",
+    "TransactionDescribe", "TransactionAbort", "TierStatus", "TierFlush",
 ]
 
 /// Gives every text of a request the name `orders`, every list an element, and asks for a rehearsal.

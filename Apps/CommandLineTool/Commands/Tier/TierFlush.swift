@@ -16,6 +16,7 @@ struct TierFlush: ParsableCommand, NodeCommand {
 
             EXAMPLES:
               myelin tier flush
+              myelin tier flush orders --timeout 5m
             """)
 
     @Argument(help: "Topics. Without any: all tiered ones whose uploads are not paused.", completion: .topics)
@@ -59,7 +60,7 @@ struct TierFlush: ParsableCommand, NodeCommand {
                 lastProgress = .now
             }
             let waiting = topic.waiting
-            guard let first = waiting.first(where: { $0.error?.isRetryable == false }) ?? waiting.first else {
+            guard let first = waiting.first(where: { $0.error?.isRetryable == true }) ?? waiting.first else {
                 return topic
             }
             let isLate = ContinuousClock.now - lastProgress >= .milliseconds(timeout.milliseconds)

@@ -13,6 +13,10 @@ struct TierPurge: ParsableCommand, NodeCommand {
         discussion: """
             Takes every deleted topic of the name, or the one of --id. A topic that exists is never touched. Says what \
             will be lost and asks; without a terminal it needs --yes.
+
+            EXAMPLES:
+              myelin tier purge orders --dry-run
+              myelin tier purge orders --yes
             """)
 
     @Argument(help: "The name that the topic had.")

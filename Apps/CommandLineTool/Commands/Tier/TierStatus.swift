@@ -16,6 +16,7 @@ struct TierStatus: ParsableCommand, NodeCommand {
 
             EXAMPLES:
               myelin tier status
+              myelin tier status orders
               myelin tier status --output json | jq '.topics[].pendingByteCount'
             """)
 

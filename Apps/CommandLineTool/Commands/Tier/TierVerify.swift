@@ -17,7 +17,7 @@ struct TierVerify: ParsableCommand, NodeCommand {
 
             EXAMPLES:
               myelin tier verify
-              myelin tier verify --quick
+              myelin tier verify orders --quick
             """)
 
     @Argument(help: "Topics. Without any: all tiered ones.", completion: .topics)

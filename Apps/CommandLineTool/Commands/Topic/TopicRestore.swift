@@ -16,7 +16,10 @@ struct TopicRestore: ParsableCommand, NodeCommand {
             the name it takes the one deleted last, or else the one written last; 'myelin tier list' shows them. Says \
             what will come back and asks; without a terminal it needs --yes.
 
-            For example, 'myelin topic restore orders --as orders-old --set retention.ms=-1 --dry-run'.
+            EXAMPLES:
+              myelin topic restore orders --dry-run
+              myelin topic restore orders --yes
+              myelin topic restore orders --as orders-old --set retention.ms=-1
             """)
 
     @Argument(help: "The name that the topic had.")

@@ -47,12 +47,14 @@ extension Doctor {
                 command: "myelin tier check")
         }
         let brokers = facts.view.image.brokers().filter { !$0.isFenced }
-        guard Set(brokers.map(\.store)).count > 1 else { return hazards }
+        // While a cluster is being upgraded, the older brokers register no store.
+        let isUpgraded = facts.view.image.featureLevel(Features.metadata.name) >= Features.tierLevel
+        guard isUpgraded, Set(brokers.map(\.store)).count > 1 else { return hazards }
         let stores = brokers.map { "broker \($0.id) has \($0.store ?? "none")" }.joined(separator: ", ")
         return hazards + [
             finding(
                 .storeSetup, facts.view.image.hasTiers ? .critical : .warning, "object store",
-                "The brokers have different object stores, so no topic can be tiered: \(stores).",
+                "The brokers have different object stores, and a tier needs one: \(stores).",
                 "Set the same myelin.store.url on every broker, and restart them.", command: "myelin tier check")
         ]
     }

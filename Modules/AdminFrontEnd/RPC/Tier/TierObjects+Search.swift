@@ -70,15 +70,13 @@ extension TierObjects {
         return partitions
     }
 
-    /// Takes the committed manifest if it is whole, else the newest whole one, else the first that can be read.
+    /// Takes the newest whole manifest, or else the newest that can be read. It need not be the committed one: every
+    /// manifest has only stable records, and metadata from a backup does not know the last commits.
     private func remains(in folder: PartitionFolder, committed: TierPointer?) async throws -> PartitionRemains {
         let listing = try await listing(of: folder.prefix)
         let names = Self.names(in: listing)
         var remains = PartitionRemains(lastEpoch: names.first?.epoch ?? .zero)
-        var candidates = names.filter { $0.kind == .manifest }
-        if let name = committed?.manifestName, candidates.contains(name) {
-            candidates = [name] + candidates.filter { $0 != name }
-        }
+        let candidates = names.filter { $0.kind == .manifest }
         var unreadable: [Admin.TierFlaw] = []
         for name in candidates {
             do {
