@@ -290,7 +290,7 @@ class Cluster:
 
     def chosen_settings(self, node):
         """Those of `--set`, in which {role}, {id} and {port}, the one for Kafka clients, stand for the node's own."""
-        settings = dict(self.settings)
+        settings = {key: value for key, value in self.settings.items() if value or key != "myelin.store.url"}
         for name, own in (("role", node.role), ("id", node.id), ("port", node.kafka_port or 0)):
             settings = {key: value.replace(f"{{{name}}}", str(own)) for key, value in settings.items()}
         return settings
