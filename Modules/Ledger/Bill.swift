@@ -55,6 +55,10 @@ public struct Tariff: Sendable {
     /// What the month's closing has noted about incomplete usage.
     public let warnings: [String]
     let focusEdition: FocusEdition
+
+    fileprivate func plan(of payer: Payer?) -> Plan {
+        prices.plans.first { $0.name == payer?.plan(in: month) } ?? prices.plans[0]
+    }
 }
 
 extension Rows {
@@ -67,10 +71,12 @@ extension Rows {
             focusEdition: closing?.closedAt != nil && closing?.focusEdition == nil ? .first : .second)
     }
 
+    public func plan(of tenant: String, under tariff: Tariff) throws -> Plan { tariff.plan(of: try payer(tenant)) }
+
     /// Prices a payer's readings.
     public func bill(of name: String, for readings: Readings, under tariff: Tariff) throws -> Bill {
-        let (month, payer, plans) = (tariff.month, try payer(name), tariff.prices.plans)
-        let plan = plans.first { $0.name == payer?.plan(in: month) } ?? plans[0]
+        let (month, payer) = (tariff.month, try payer(name))
+        let plan = tariff.plan(of: payer)
         let charges = Meter.allCases.filter { readings[$0] > 0 }.map { meter in
             let rate = plan.rate(of: meter) ?? Rate(meter, billionths: 0)
             return Bill.Charge(

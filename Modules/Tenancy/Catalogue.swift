@@ -14,8 +14,8 @@ public struct TopicSighting: Hashable, Sendable {
     }
 }
 
-/// What people wrote about a topic that was deleted outside the portal. If its tenant's clients make the topic again,
-/// the fields that were masked are masked again.
+/// What people wrote about a topic that was deleted outside the portal, or was tiered. If the topic comes back outside
+/// the portal and to the same tenant, the fields that were masked are masked again.
 struct LostTopic: Row {
     static let kind = "lost-topic"
 
@@ -77,6 +77,12 @@ extension Draft {
         delete(topic)
         try endAccess(to: topic, because: "the topic was deleted", by: nil)
         try endRetirement(of: topic, because: "it was deleted by other means, so there is nothing to retire")
+        // The row does not say whether the topic was tiered.
+        keepRemains(of: topic)
+        keepNotes(of: topic)
+    }
+
+    mutating func keepNotes(of topic: OwnedTopic) {
         guard !topic.description.isEmpty || !topic.maskedFields.isEmpty || topic.classification != .internal
         else { return }
         put(
@@ -88,7 +94,7 @@ extension Draft {
     /// Records which topic a row and its grants stand for. A topic without an owner goes to the tenant of its name.
     private mutating func bind(_ known: OwnedTopic, to id: TopicID) throws {
         var topic = known
-        topic.topicID = id
+        (topic.topicID, topic.restoredFolder) = (id, nil)
         topic.give(
             to: try topic.tenant.isEmpty ? claimant(ofTopic: topic.name, in: topic.environment) ?? "" : topic.tenant)
         guard topic != known else { return }

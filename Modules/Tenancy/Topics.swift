@@ -23,6 +23,8 @@ public struct OwnedTopic: ProvisionedRow {
     public var name: String
     /// The cluster's id of the topic; nil until the portal has seen the topic there.
     public var topicID: TopicID?
+    /// The folder of the object store that the topic is being restored from; nil once it has its id.
+    public var restoredFolder: TopicID?
     /// The owning tenant; empty if unknown.
     public var tenant: String
     /// The tenant that the name points to, if another one owns the topic.
@@ -68,6 +70,11 @@ public struct TopicEdit: Hashable, Sendable {
     public var settings: [String: String] = [:]
 
     public init() {}
+
+    /// Whether it changes for how long, or where, records are kept.
+    public var concernsRetention: Bool {
+        settings.keys.contains { $0.contains("retention.") || $0.hasPrefix("remote.") }
+    }
 }
 
 /// The requested properties of a new topic.

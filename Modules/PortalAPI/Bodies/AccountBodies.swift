@@ -200,11 +200,14 @@ package struct TokenView: APIBody {
 
 package struct EnvironmentView: APIBody {
     package var name: String
+    /// Whether its topics can be tiered. Portals of earlier releases leave it out.
+    package var hasObjectStore: Bool?
 
-    package init(name: String) {
+    package init(name: String, hasObjectStore: Bool) {
         self.name = name
+        self.hasObjectStore = hasObjectStore
     }
 
-    package static let example = EnvironmentView(name: "production")
+    package static let example = EnvironmentView(name: "production", hasObjectStore: true)
     package static let schemaName = "Environment"
 }

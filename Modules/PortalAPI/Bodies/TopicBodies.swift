@@ -19,12 +19,17 @@ package struct NewTopic: APIBody {
     package var environment: String?
     /// Why the topic needs an exception, if it breaks a policy. The platform's administrators read it.
     package var reason: String?
+    /// Stands for the settings that keep every record in the object store, and the last day also on disks.
+    package var keepForEver: Bool?
+    /// Serves only for the `storageCost` of a check.
+    package var expectedBytesPerDay: Int64?
 
     package init(
         name: String, partitions: Int32? = nil, settings: [String: SettingText]? = nil, description: String? = nil,
         classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil, environment: String? = nil,
-        reason: String? = nil
+        reason: String? = nil, keepForEver: Bool? = nil, expectedBytesPerDay: Int64? = nil
     ) {
+        (self.keepForEver, self.expectedBytesPerDay) = (keepForEver, expectedBytesPerDay)
         self.reason = reason
         self.name = name
         self.partitions = partitions
@@ -38,7 +43,7 @@ package struct NewTopic: APIBody {
     package static let example = NewTopic(
         name: "orders", partitions: 6, settings: ["retention.ms": "604800000"], description: "Orders as they come in",
         classification: .internal, maskedFields: ["email"], environment: "production",
-        reason: "The law demands ten years")
+        reason: "The law demands ten years", keepForEver: false, expectedBytesPerDay: 5_000_000_000)
     package static let rules: [String: JSONValue] = [
         "name": ["pattern": "^[a-z][a-z0-9._-]{0,119}[a-z0-9]$"], "reason": .text(1_000), "description": .text(1_000),
         "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
@@ -72,12 +77,15 @@ package struct AskedTopic: APIBody {
 package struct TopicCheck: APIBody {
     /// Empty if the request breaks no rule.
     package var violations: [ViolationView]
+    /// Present if the request can be met and makes the topic keep all its records for ever.
+    package var storageCost: StorageCost?
 
-    package init(violations: [ViolationView]) {
+    package init(violations: [ViolationView], storageCost: StorageCost? = nil) {
         self.violations = violations
+        self.storageCost = storageCost
     }
 
-    package static let example = TopicCheck(violations: [.example])
+    package static let example = TopicCheck(violations: [.example], storageCost: .example)
 }
 
 package struct ViolationView: APIBody {
@@ -108,11 +116,17 @@ package struct TopicChange: APIBody {
     package var partitions: Int32?
     /// Only those to change; an empty value takes the cluster's default.
     package var settings: [String: SettingText]?
+    /// Stands for the settings that keep every record in the object store, and the last day also on disks.
+    package var keepForEver: Bool?
+    /// Serves only for the `storageCost` of a check.
+    package var expectedBytesPerDay: Int64?
 
     package init(
         description: String? = nil, classification: OwnedTopic.Classification? = nil, maskedFields: [String]? = nil,
-        partitions: Int32? = nil, settings: [String: SettingText]? = nil
+        partitions: Int32? = nil, settings: [String: SettingText]? = nil, keepForEver: Bool? = nil,
+        expectedBytesPerDay: Int64? = nil
     ) {
+        (self.keepForEver, self.expectedBytesPerDay) = (keepForEver, expectedBytesPerDay)
         self.description = description
         self.classification = classification
         self.maskedFields = maskedFields
@@ -122,7 +136,7 @@ package struct TopicChange: APIBody {
 
     package static let example = TopicChange(
         description: "Orders as they come in", classification: .personal, maskedFields: ["email"], partitions: 12,
-        settings: ["retention.ms": "86400000"])
+        settings: ["retention.ms": "86400000"], keepForEver: false, expectedBytesPerDay: 5_000_000_000)
     package static let rules: [String: JSONValue] = [
         "description": .text(1_000), "partitions": ["minimum": 1, "maximum": 10_000], "maskedFields": ["maxItems": 100],
     ]
@@ -187,16 +201,18 @@ package struct TopicActivityView: APIBody {
     package var lastWrittenAt: Moment?
     /// How many users have read it in the last seven days.
     package var readers: Int
-    /// Absent if a leader has not told it.
+    /// On the leaders' disks; absent if a leader has not told it.
     package var sizeBytes: Int64?
+    /// In the object store; absent unless the topic is tiered.
+    package var tieredBytes: Int64?
 
-    package init(recordsPerHour: Int64, lastWrittenAt: Moment?, readers: Int, sizeBytes: Int64?) {
+    package init(recordsPerHour: Int64, lastWrittenAt: Moment?, readers: Int, sizeBytes: Int64?, tieredBytes: Int64?) {
         (self.recordsPerHour, self.lastWrittenAt) = (recordsPerHour, lastWrittenAt)
-        (self.readers, self.sizeBytes) = (readers, sizeBytes)
+        (self.readers, self.sizeBytes, self.tieredBytes) = (readers, sizeBytes, tieredBytes)
     }
 
     package static let example = TopicActivityView(
-        recordsPerHour: 72_000, lastWrittenAt: .example, readers: 3, sizeBytes: 1_048_576)
+        recordsPerHour: 72_000, lastWrittenAt: .example, readers: 3, sizeBytes: 1_048_576, tieredBytes: 1 << 40)
     package static let schemaName = "TopicActivity"
 }
 
@@ -250,7 +266,10 @@ package struct TopicDetails: APIBody {
 
 package struct LiveView: APIBody {
     package var partitions, replicationFactor: Int
+    /// On the leaders' disks.
     package var sizeBytes: Int64
+    /// Absent unless the topic is tiered.
+    package var tier: TierView?
     /// Only the settings that the topic overrides.
     package var settings: [String: String]
     /// Absent: records stay for ever.
@@ -259,8 +278,9 @@ package struct LiveView: APIBody {
 
     package init(
         partitions: Int, replicationFactor: Int, sizeBytes: Int64, settings: [String: String],
-        retentionMilliseconds: Int64? = nil, groups: [GroupView]
+        retentionMilliseconds: Int64? = nil, groups: [GroupView], tier: TierView? = nil
     ) {
+        self.tier = tier
         self.partitions = partitions
         self.replicationFactor = replicationFactor
         self.sizeBytes = sizeBytes
@@ -271,7 +291,7 @@ package struct LiveView: APIBody {
 
     package static let example = LiveView(
         partitions: 6, replicationFactor: 3, sizeBytes: 1_048_576, settings: ["retention.ms": "604800000"],
-        retentionMilliseconds: 604_800_000, groups: [.example])
+        retentionMilliseconds: 604_800_000, groups: [.example], tier: .example)
 }
 
 /// A consumer group that reads the topic.

@@ -72,7 +72,7 @@ struct Setback: Sendable {
 
 /// A confirmation that the next page shows after a form was submitted.
 enum PageNotice: String, Sendable {
-    case saved, removed, asked, revoked, approved, rejected, deleted, followed, unfollowed
+    case saved, removed, asked, revoked, approved, rejected, deleted, restored, followed, unfollowed
 
     var text: String {
         switch self {
@@ -83,6 +83,7 @@ enum PageNotice: String, Sendable {
         case .approved: "Approved. It takes effect within seconds."
         case .rejected: "Rejected."
         case .deleted: "Deleted."
+        case .restored: "Restored. Other teams have to ask for access again."
         case .followed: "You follow this now, and get a notice when somebody writes about it."
         case .unfollowed: "You no longer follow it."
         }

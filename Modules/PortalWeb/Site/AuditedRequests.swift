@@ -19,13 +19,15 @@ struct AuditedRequests: RouterMiddleware {
     private static let detailLengthMax = 3_000
     /// Rows that only the portal itself can make sense of.
     private static let unnamedKinds: Set = [
-        "books", "former-address", "former-masks", "keyed", "link", "lost-topic", "mail", "message", "milestone",
+        "books", "deleted-topic", "former-address", "former-masks", "keyed", "link", "lost-topic", "mail", "message",
+        "milestone",
         "notice", "resending", "schema-bookmark", "tenure", "topic-fields",
     ]
     /// The fields whose values are recorded. Of all others, which may hold a secret, only the name is.
     private static let shownFields = priceFields.union([
         "application", "classification", "cleanup.policy", "environment", "isDisabled", "isPlatformAdmin",
-        "maskedFields", "name", "operation", "partitions", "plan", "retention.ms", "role", "team", "tenant", "to",
+        "keepForEver", "maskedFields", "name", "operation", "partitions", "plan", "retention.ms", "role", "team",
+        "tenant", "to",
         "topic",
     ])
     private static let priceFields = Set(Meter.allCases.flatMap { [$0.rawValue, $0.unitField] })

@@ -46,7 +46,7 @@ extension Comparison {
                 topic.place, "topic '\(topic.name)' has \(live.partitions) partitions, and their number never falls",
                 advice: "Write 'partitions: \(live.partitions)', or leave it out.")
         }
-        let edit = Edit(topic, from: found)
+        let edit = try Edit(topic, from: found)
         var change = Change(
             action: .change, subject: "topic \(topic.name)", fields: edit.fields, calls: [], place: topic.place)
         if found.tenant != topic.owner { change.calls.append(try adoption(of: topic, &change)) }
@@ -90,11 +90,12 @@ extension Comparison {
                 advice: "Write '\(topic.owner).\(topic.name)', or create it before: myelin topic create \(topic.name)")
         }
         try check(.developer, in: topic.owner, at: topic.place)
-        let edit = Edit(topic, from: nil)
+        let edit = try Edit(topic, from: nil)
         let body = NewTopic(
             name: topic.name, partitions: edit.body.partitions, settings: edit.body.settings,
             description: edit.body.description, classification: edit.body.classification,
-            maskedFields: edit.body.maskedFields, environment: known.environment, reason: topic.reason)
+            maskedFields: edit.body.maskedFields, environment: known.environment, reason: topic.reason,
+            expectedBytesPerDay: topic.expectedBytesPerDay)
         return Change(
             action: .create, subject: "topic \(topic.name)", fields: edit.fields,
             calls: [PortalCall(.post, "tenants", topic.owner, "topics", body: body)],
@@ -108,7 +109,7 @@ private struct Edit {
     private(set) var body = TopicChange()
 
     /// - Parameter found: nil for a topic that is to be made.
-    init(_ topic: DeclaredState.Topic, from found: TopicDetails?) {
+    init(_ topic: DeclaredState.Topic, from found: TopicDetails?) throws {
         let live = found?.live
         body.description = fields.changed("description", found?.description, topic.description) { $0 }
         body.classification = fields.changed("classification", found?.classification, topic.classification) {
@@ -121,10 +122,25 @@ private struct Edit {
             "\($0)"
         }
         var settings: [String: SettingText] = [:]
-        for (name, value) in topic.settings where live?.settings[name] != value {
+        for (name, value) in try topic.settings(over: live?.settings ?? [:]) where live?.settings[name] != value {
             fields.append(Change.Field(name, from: live?.settings[name], to: value))
             settings[name] = SettingText(value ?? "")
         }
-        if !settings.isEmpty { body.settings = settings }
+        if !settings.isEmpty { (body.settings, body.expectedBytesPerDay) = (settings, topic.expectedBytesPerDay) }
+    }
+}
+
+extension DeclaredState.Topic {
+    /// The declared settings, followed by those that `keepForEver` stands for.
+    fileprivate func settings(over present: [String: String]) throws -> [(name: String, value: String?)] {
+        let declared = Dictionary(settings.map { ($0.name, $0.value ?? "") }) { $1 }
+        do {
+            let added = try KeepForEver.applying(keepsForEver, to: declared, over: present)
+                .filter { declared[$0.key] != $0.value }
+            return settings.filter { added[$0.name] == nil } + added.sorted(by: <).map { ($0.key, $0.value) }
+        } catch {
+            guard case .invalid(let field, let rule, _) = error else { throw error }
+            throw Failure.usage("\(place): topic \(name): '\(field)' \(rule)")
+        }
     }
 }

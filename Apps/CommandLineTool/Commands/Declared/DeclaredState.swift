@@ -42,6 +42,9 @@ struct DeclaredState {
         var reason: String?
         /// In each setting's own unit; nil takes the cluster's default.
         var settings: [(name: String, value: String?)] = []
+        var keepsForEver: Bool?
+        /// Serves only for the estimate of its cost.
+        var expectedBytesPerDay: Int64?
         let place: String
     }
 
@@ -143,7 +146,10 @@ extension DeclaredState.Topic {
     fileprivate init(_ value: FileValue) throws {
         let (name, fields) = try value.item(
             "a topic",
-            ["owner", "description", "classification", "maskedFields", "partitions", "settings", "reason"])
+            [
+                "owner", "description", "classification", "maskedFields", "partitions", "settings", "reason",
+                "keepForEver", "expectedBytesPerDay",
+            ])
         let prefix = name.firstIndex(of: ".").map { String(name[..<$0]) }
         guard let owner = try fields["owner"]?.text("owner") ?? prefix else {
             throw value.wrong("nothing says whose topic '\(name)' is", advice: "Add 'owner: TENANT'.")
@@ -164,6 +170,21 @@ extension DeclaredState.Topic {
         let written = try fields["settings"]?.pairs("settings") ?? []
         try DeclaredState.checkOnce(written.map { ("setting '\($0.lowercased())'", $1.place) })
         settings = try written.map { try $1.setting($0) }
+        keepsForEver = try fields["keepForEver"].map { value in
+            let text = try value.text("keepForEver")
+            let words = ["true": true, "yes": true, "false": false, "no": false]
+            guard let wish = words[text.lowercased()] else {
+                throw value.wrong("'keepForEver' has to be true or false, not '\(text)'")
+            }
+            return wish
+        }
+        expectedBytesPerDay = try fields["expectedBytesPerDay"].map { value in
+            let text = try value.text("expectedBytesPerDay")
+            guard let size = SizeText.parse(text.filter { $0 != " " }) else {
+                throw value.wrong("'expectedBytesPerDay' has to be a size such as 5GiB, not '\(text)'")
+            }
+            return size
+        }
     }
 }
 

@@ -120,6 +120,7 @@ extension PortalSession {
         for (index, check) in checks.sorted(by: { $0.key < $1.key }) {
             let change = changes[index]
             if let violation = check.violations.first(where: { !$0.isNegotiable }) { throw change.refusal(violation) }
+            if let cost = check.storageCost { changes[index].notes.append(cost.summary) }
             guard !check.violations.isEmpty else { continue }
             let rules = check.violations.map { "'\($0.field)' \($0.rule)" }.joined(separator: "; ")
             changes[index].action = isAdministrator ? change.action : .ask

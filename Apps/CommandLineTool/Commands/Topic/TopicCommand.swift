@@ -8,5 +8,6 @@ struct TopicCommand: ParsableCommand {
         subcommands: [
             TopicCreate.self, TopicList.self, TopicDescribe.self, TopicAlter.self, TopicDelete.self, TopicProduce.self,
             TopicConsume.self, TopicTrim.self, TopicRestore.self, TopicSearchCommand.self, TopicPromote.self,
+            TopicKeep.self, TopicDeleted.self, TopicUndelete.self,
         ])
 }

@@ -25,6 +25,8 @@ struct TopicArchive: Sendable {
         "message.timestamp.after.max.ms": "\(Int64.max)", "max.message.bytes": "\(14 << 20)", "write.caching": "false",
     ]
 
+    private static let tierSettings = [KeepForEver.tierSetting: "true", "local.retention.ms": "0"]
+
     private let retirement: Retirement
     private let environment: ClusterEnvironment
 
@@ -44,10 +46,12 @@ struct TopicArchive: Sendable {
 
     func create() async throws {
         let topic = try await environment.admin.describeTopic(retirement.topic)
-        let kept = [
+        var kept = [
             "cleanup.policy": "delete", "retention.ms": "-1", "retention.bytes": "-1",
             "min.insync.replicas": topic.replicationFactor >= 3 ? "2" : "1",
         ]
+        // The history of a tiered topic may be many times what the disks hold.
+        if topic.tier != nil { kept.merge(Self.tierSettings) { $1 } }
         try await create(
             retirement.archive, partitionCount: partitionCount + 1, replicationFactor: topic.replicationFactor,
             Self.copySettings.merging(kept) { $1 })
@@ -77,6 +81,10 @@ struct TopicArchive: Sendable {
     func delete() async throws {
         try await environment.ignoring(.notFound) { () async throws(RPCError) in
             for outcome in try await environment.admin.deleteTopics([retirement.archive]) { _ = try outcome.checked() }
+        }
+        // The object store would keep a tiered archive for another day.
+        for remains in try await environment.restorableTopics(named: retirement.archive) {
+            _ = try await environment.admin.purgeDeletedTopic(remains.name, folder: remains.folderID)
         }
     }
 

@@ -2,7 +2,7 @@
 
 internal import AdminClient
 internal import AdminProtocol
-internal import PortalAPI
+package import PortalAPI
 internal import Primitives
 package import Tenancy
 internal import WireProtocol
@@ -22,6 +22,10 @@ package struct LiveTopic: Sendable {
     package var retentionMilliseconds: Int64?
     /// Groups that read it, by id.
     package var readers: [TopicReader] = []
+    /// nil unless the topic is tiered.
+    package var tier: TierView?
+
+    package var isEmpty: Bool { byteCount == 0 && tier?.sizeBytes ?? 0 == 0 }
 }
 
 extension OwnedTopic {
@@ -89,6 +93,12 @@ extension ClusterEnvironment {
             id: topic.topicID, partitionCount: topic.partitions.count, replicationFactor: Int(topic.replicationFactor),
             byteCount: topic.partitions.reduce(0) { $0 + max(0, $1.byteCount) }, settings: settings, ownSettings: own,
             retentionMilliseconds: retention < 0 || settings["cleanup.policy"] == "compact" ? nil : retention)
+        let local = settings["local.retention.ms"].flatMap { Int64($0) }.map { $0 == -2 ? retention : $0 } ?? -1
+        live.tier = topic.tier.map {
+            TierView(
+                sizeBytes: $0.byteCount, localRetentionMilliseconds: local < 0 ? nil : local,
+                restorableMilliseconds: $0.restorableMilliseconds)
+        }
         live.readers = try await lags.compactMap { TopicReader($0, of: name) }
         return live
     }
@@ -111,7 +121,7 @@ extension TopicReader {
 // MARK: Changing
 
 extension OwnedTopic: Provisionable {
-    /// Creates the topic, updates it if it exists already, or deletes it, according to the row's state.
+    /// Creates or restores the topic, updates it if it exists already, or deletes it, according to the row's state.
     package func apply(to environment: ClusterEnvironment) async throws {
         guard state != .removing else {
             // A later topic of the same name is not this row's to delete.
@@ -120,6 +130,15 @@ extension OwnedTopic: Provisionable {
                 for outcome in try await environment.admin.deleteTopics([name]) { _ = try outcome.checked() }
             }
             return try await environment.deleteSubjects(of: name)
+        }
+        if let restoredFolder {
+            // Another portal may have restored it, or this one before a crash.
+            if try await environment.sightings(of: [name]).isEmpty {
+                try await environment.ignoring(.alreadyExists) { () async throws(RPCError) in
+                    try await environment.restore(self, from: restoredFolder)
+                }
+            }
+            return try await environment.adjust(name, partitionCount: partitionCount, settings)
         }
         // The cluster would record an attempt to create a topic that it has as a failure in its audit log.
         if topicID != nil {
@@ -152,6 +171,7 @@ extension ClusterEnvironment {
     ///
     /// - Throws: `TenancyRefusal` for errors that no approval can waive, such as an unknown setting.
     package func violations(of topic: OwnedTopic) async throws -> [TopicViolation] {
+        try await requireStore(for: topic.settings)
         do throws(RPCError) {
             try await create(topic, validateOnly: true, ignoresPolicies: true)
         } catch {
@@ -202,6 +222,7 @@ extension ClusterEnvironment {
     ///
     /// - Throws: `TenancyRefusal` that names the broken rule or the invalid setting.
     func check(_ edit: TopicEdit, of topic: String) async throws {
+        try await requireStore(for: edit.settings)
         do throws(RPCError) {
             try await adjust(topic, partitionCount: edit.partitionCount ?? 0, edit.settings, validateOnly: true)
         } catch {

@@ -112,7 +112,7 @@ extension TopicActivity {
         switch order {
         case .name: nil
         case .rate: recordsPerHour
-        case .size: byteCount
+        case .size: size
         case .written: writtenAt?.rawValue
         }
     }

@@ -31,8 +31,7 @@ extension SelfService {
         }
         let outcome = try await environment.create(topic, validateOnly: true, ignoresPolicies: true)
         let tariff = try await tariff(of: .current)
-        let planName = try await store.read { try $0.bill(of: tenant, for: Readings(), under: tariff).plan }
-        let rate = tariff.prices.plans.first { $0.name == planName }?.rates.first { $0.meter == .partitions }
+        let rate = try await store.read { try $0.plan(of: tenant, under: tariff) }.rate(of: .partitions)
         let seconds = Int128(outcome.partitionCount) * Int128(tariff.month.days.count) * 86_400
         var retention = plan.settings["retention.ms"].flatMap { Int64($0) }
         if retention == nil { retention = try await environment.defaultRetentionMilliseconds() }

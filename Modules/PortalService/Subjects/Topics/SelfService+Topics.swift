@@ -174,7 +174,11 @@ extension SelfService {
 
     package func deleteTopic(_ name: String, in environment: String? = nil, by account: Account) async throws {
         let environment = try await environmentName(environment)
-        let topic = try await store.change { try $0.deleteTopic(name, in: environment, by: account) }
+        let remains = try await remains(of: name, in: environment, for: account)
+        let topic = try await store.change { draft in
+            guard remains.mayBeTiered else { return try draft.deleteTopic(name, in: environment, by: account) }
+            return try draft.deleteTieredTopic(name, in: environment, schemas: remains.schemas, by: account)
+        }
         try await provisioner.settle(topic)
     }
 

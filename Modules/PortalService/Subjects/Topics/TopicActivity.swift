@@ -16,6 +16,11 @@ package struct TopicActivity: Sendable {
     package var readerCount = 0
     /// The size of the leaders' logs; nil if a leader has not told it.
     package var byteCount: Int64?
+    /// The size in the object store; nil unless the topic is tiered.
+    package var tieredByteCount: Int64?
+
+    /// About how much the topic holds. Disks and store have the newer records in common, so they are not added.
+    package var size: Int64? { tieredByteCount.map { max($0, byteCount ?? 0) } ?? byteCount }
 }
 
 /// The activity of all topics of one cluster, so that a list asks neither the cluster nor the usage index.

@@ -121,7 +121,7 @@ extension APIServer {
     }
 
     private func environments(_ call: Call) -> OK<List<EnvironmentView>> {
-        OK(List(items: service.environments.map { EnvironmentView(name: $0.name) }))
+        OK(List(items: service.environments.map { EnvironmentView(name: $0.name, hasObjectStore: $0.hasStore) }))
     }
 }
 

@@ -68,7 +68,7 @@ extension PortalPages {
         // The usage is late by up to a minute, and the steps have to go as soon as the first record is there.
         for (topic, _) in figures.topics.prefix(Self.topicsLookedAtMax) {
             guard let environment = try? service.environment(topic.environment), environment.health.answers,
-                await unlessSlow({ try await environment.topic(topic.name, readers: false).byteCount }) == 0
+                await unlessSlow({ try await environment.topic(topic.name, readers: false).isEmpty }) == true
             else { return nil }
         }
         return FirstSteps(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import Ledger
+internal import PortalAPI
 internal import PortalService
 internal import Tenancy
 
@@ -16,9 +17,9 @@ extension PortalPages {
         var form = newTopicForm(visit, teams: try await service.tenants(of: visit.account).map(\.name))
         let (team, environment, account) = (visit.values["team"], visit.environment, visit.account)
         if visit.isPreview, visit.values.filled("name") == nil { return .page(PageView(form, at: .topics)) }
-        let plan: TopicPlan
+        let (plan, expected): (TopicPlan, Int64?)
         do {
-            plan = try TopicPlan(visit.values)
+            (plan, expected) = (try TopicPlan(visit.values), try visit.values.expectedBytesPerDay())
         } catch let refusal as TenancyRefusal {
             return try await submit(form, at: .topics) { throw refusal }
         }
@@ -40,6 +41,9 @@ extension PortalPages {
         if isPossible {
             let outlook = try await service.outlook(ofTopic: plan, of: team, in: environment, by: account)
             form.summary = outlook.summary(of: plan, needsException: !violations.isEmpty)
+            let cost = try await service.storageCost(
+                of: plan, expecting: expected, of: team, in: environment, by: account)
+            if let cost { form.summary += " \(cost.summary)" }
         }
         return .page(PageView(form, at: .topics))
     }
@@ -57,12 +61,14 @@ extension PortalPages {
         let reason = FormField.text(
             "reason", "Reason for an exception", values,
             help: "Needed only if a policy objects above. The platform’s administrators read it and decide.")
+        let hasStore = service.environments.contains(where: \.hasStore)
+        let others = FormField.clusterFields(values, isNew: true, hasStore: hasStore)
         return FormView(
             heading: "New topic", intro: "A topic holds records of one kind, such as every paid order.",
             action: .newTopic, csrf: visit.session.csrfToken,
             groups: [
                 .init(fields: fields + FormField.catalogueFields(values)),
-                .init(title: "Only if you need it", fields: FormField.clusterFields(values, isNew: true) + [reason]),
+                .init(title: "Only if you need it", fields: others + [reason]),
             ], isLive: true, summary: "Nothing is created before you send this.", submit: "Create the topic",
             cancelHref: .topics)
     }
@@ -78,6 +84,7 @@ extension TopicPlan {
         settings["cleanup.policy"] = values.filled("cleanup.policy")
         settings["retention.ms"] = try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" }
         try values.requireRetentionApplies(settings["retention.ms"])
+        settings = try KeepForEver.applying(values.keepsForEver, to: settings)
     }
 }
 
@@ -105,11 +112,12 @@ extension TopicOutlook {
             case "compact,delete": "the latest record of each key \(time ?? "for the usual time")"
             default: "records \(time ?? "for the usual time")"
             }
+        let place = KeepForEver.isUploading(plan.settings) ? ", in the object store" : ""
         let cost =
             monthlyAmount > 0
             ? "Its partitions cost about \(currency.words(monthlyAmount)) a month, before traffic and storage."
             : "It costs what it carries and stores."
         return "\(opening), with \(Words.count(Int64(partitionCount), "partition")), each with "
-            + "\(Words.count(Int64(replicationFactor), "replica")). It keeps \(kept). \(cost)"
+            + "\(Words.count(Int64(replicationFactor), "replica")). It keeps \(kept)\(place). \(cost)"
     }
 }

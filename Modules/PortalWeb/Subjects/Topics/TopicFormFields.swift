@@ -19,7 +19,9 @@ extension FormField {
         ]
     }
 
-    static func clusterFields(_ values: FormValues, isNew: Bool) -> [FormField] {
+    /// - Parameter hasStore: Whether the environment has an object store.
+    /// - Parameter isKept: Whether the topic is kept for ever there already.
+    static func clusterFields(_ values: FormValues, isNew: Bool, hasStore: Bool, isKept: Bool = false) -> [FormField] {
         var policies = [
             ("delete", "Delete records when the retention is over"),
             ("compact", "Compact: keep the latest record of each key for ever"),
@@ -32,10 +34,15 @@ extension FormField {
             "settings", "Other settings", values,
             help: "One on each line, by Kafka’s names: compression.type=zstd, retention.bytes=10GiB.", isOptional: true)
         others.isCode = true
-        return [
-            .text(
-                "retention.ms", "Retention", values,
-                help: "Such as 7 days, 36 hours or “for ever”. Empty: as is usual here."),
+        let place =
+            isKept
+            ? " Older records are in the object store."
+            : hasStore ? "" : " There is no object store here, so all records stay on the brokers’ disks."
+        let retention = FormField.text(
+            "retention.ms", "Retention", values,
+            help: "Such as 7 days, 36 hours or “for ever”. Empty: as is usual here.\(place)")
+        let keeping = hasStore && !isKept ? keepingFields(values) : []
+        return [retention] + keeping + [
             .choice("cleanup.policy", "Cleanup", values["cleanup.policy"], policies),
             .text(
                 "partitions", "Partitions", values,
@@ -90,11 +97,17 @@ extension FormView {
     mutating func note(_ violation: TopicViolation) {
         if violation.field == "retention.ms" {
             note(violation.advice, at: violation.field, remedy: RetentionText.rewriting(violation.validValue))
+        } else if violation.field == KeepForEver.tierSetting, isTicked("keepForEver") {
+            note(violation.advice, at: "keepForEver")
         } else if violation.field.contains("."), violation.field != "cleanup.policy" {
             note("the setting \(violation.advice)", at: "settings")
         } else {
             note(violation.advice, at: violation.field, remedy: violation.validValue)
         }
+    }
+
+    private func isTicked(_ name: String) -> Bool {
+        groups.contains { $0.fields.contains { $0.name == name && !$0.value.isEmpty } }
     }
 }
 
@@ -114,8 +127,9 @@ extension Words {
         let names = [
             "retention.ms": "Retention", "cleanup.policy": "Cleanup", "partitions": "Partitions",
             "description": "Description", "classification": "Classification", "maskedFields": "Masked fields",
+            "local.retention.ms": "The time on disks",
         ]
-        let milliseconds = name == "retention.ms" ? Int64(value) : nil
+        let milliseconds = name.hasSuffix("retention.ms") && names[name] != nil && value != "-2" ? Int64(value) : nil
         return (
             names[name] ?? (name.contains(".") ? name : name.prefix(1).uppercased() + name.dropFirst()),
             milliseconds.map(RetentionText.text(milliseconds:)) ?? value

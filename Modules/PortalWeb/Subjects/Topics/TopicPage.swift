@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import Metering
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -56,6 +57,7 @@ extension PortalPages {
         async let completeness = view.showsRecords ? completenessFact(view, for: account) : nil
         async let cost = view.role != nil ? cost(of: topic, for: account) : nil
         async let lineage = lineagePanel(of: view, for: account)
+        async let storage = storagePanel(of: view)
         async let glimpse = isLive ? glimpse(view, for: account) : nil
         let programs = isLive ? TopicPrograms(programs: try await snippets(for: view, visit)) : nil
 
@@ -64,7 +66,7 @@ extension PortalPages {
             Fact(rateOf: activity), Fact(freshnessOf: activity), completeness ?? Fact(readersOf: activity),
             view.live?.retentionFact, cost?.fact,
         ]
-        let columns = await Stack([Stack([trafficPanel(hours), cost?.panel]), glimpse], as: .two)
+        let columns = await Stack([Stack([trafficPanel(hours), storage, cost?.panel]), glimpse], as: .two)
         let parts: [(any PageContent)?] = [
             isLive ? nil : Callout("The cluster does not answer now: settings and records are missing.", .warning),
             topic.tenant.isEmpty && view.role == .admin ? Panel("It has no owner", [transfer(of: topic, visit)]) : nil,
@@ -193,9 +195,10 @@ extension LiveTopic {
     fileprivate var retentionFact: Fact {
         let isCompacted = settings["cleanup.policy"]?.contains("compact") ?? false
         let time = retentionMilliseconds.map(RetentionText.text(milliseconds:))
+        let size = Words.size(max(byteCount, tier?.sizeBytes ?? 0))
         return Fact(
             fact: isCompacted && time != nil ? "Retention, compacted" : "Retention",
             figure: time ?? (isCompacted ? "Compacted" : "For ever"),
-            meaning: "\(Words.size(byteCount)) in \(Words.count(Int64(partitionCount), "partition"))")
+            meaning: "\(size) in \(Words.count(Int64(partitionCount), "partition"))")
     }
 }

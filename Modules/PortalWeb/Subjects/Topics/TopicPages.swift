@@ -52,7 +52,8 @@ extension PortalPages {
                 ? "No topic matches. The search finds words of names, descriptions, schema fields and tags."
                 : "There are no topics yet. A topic holds records of one kind, such as every paid order.")
         let head = PageHead(
-            heading: query.tenant.map { "Topics of \($0)" } ?? "Topics", buttons: [PageLink("Idle and retired", .idle)],
+            heading: query.tenant.map { "Topics of \($0)" } ?? "Topics",
+            buttons: [PageLink("Idle and retired", .idle), PageLink("Deleted", .deletedTopics)],
             mainAction: PageLink("New topic", .newTopic),
             intro: Words.count(Int64(total), "topic") + (isFiltered ? " found." : " in all teams."))
         return .page(PageView(head, at: .topics, [table]))
@@ -83,7 +84,7 @@ extension PortalPages {
                 topic.name, note: notes.isEmpty ? nil : notes.joined(separator: " · "), href: href(topic),
                 tags: tags(topic, isRetiring: entry.isRetiring)),
             .init(activity.flatMap { $0.recordsPerHour > 0 ? $0.rate : nil } ?? "–"),
-            .init(activity?.byteCount.map(Words.size) ?? "–"),
+            .init(activity?.size.map(Words.size) ?? "–", note: activity?.tieredByteCount.map { _ in "object store" }),
             .init(activity?.writtenAt.map { TimeText($0).ago } ?? "–"),
         ]
     }

@@ -29,12 +29,12 @@ extension APIServer {
             Route(
                 .patch, "topics/{topic}", "Change a topic", .developer, query: [.environment], isVersioned: true,
                 use: editTopic
-            ).offered(on: .editTopic(":topic"), by: "apply"),
+            ).offered(on: .editTopic(":topic"), by: "apply", "topic keep"),
             Route(
                 .post, "topics/{topic}/check", "What stands against a change of a topic; nothing is changed",
                 .developer,
                 query: [.environment], use: checkEdit
-            ).offered(on: .editTopic(":topic"), by: "plan"),
+            ).offered(on: .editTopic(":topic"), by: "plan", "topic keep"),
             Route(
                 .post, "topics/{topic}/promotion", "Bring a topic and its schemas to another environment", .developer,
                 query: [.environment], use: promote
@@ -77,7 +77,7 @@ extension APIServer {
             return .first(Created(CreatedTopic(try await service.settled(topic))))
         }
         switch try await call.service.createTopic(
-            new.plan, of: call.path("tenant"), in: new.environment, by: call.account)
+            new.plan(), of: call.path("tenant"), in: new.environment, by: call.account)
         {
         case .created(let topic): return .first(Created(CreatedTopic(topic)))
         case .asked(let request): return .second(Accepted(AskedTopic(request: request.id)))
@@ -85,9 +85,14 @@ extension APIServer {
     }
 
     private func checkTopic(_ call: Call, _ new: NewTopic) async throws -> OK<TopicCheck> {
-        let violations = try await service.violations(
-            of: new.plan, of: call.path("tenant"), in: new.environment, by: call.account)
-        return OK(TopicCheck(violations: violations.map(ViolationView.init)))
+        let (plan, tenant) = (try new.plan(), try call.path("tenant"))
+        let violations = try await service.violations(of: plan, of: tenant, in: new.environment, by: call.account)
+        var check = TopicCheck(violations: violations.map(ViolationView.init))
+        if violations.allSatisfy(\.isNegotiable) {
+            check.storageCost = try await service.storageCost(
+                of: plan, expecting: new.expectedBytesPerDay, of: tenant, in: new.environment, by: call.account)
+        }
+        return OK(check)
     }
 
     private func topic(_ call: Call) async throws -> OK<TopicDetails> {
@@ -95,6 +100,7 @@ extension APIServer {
         var details = TopicDetails(view)
         var activity = await service.activity(of: view.topic)?.activity
         activity?.byteCount = view.live?.byteCount
+        activity?.tieredByteCount = view.live?.tier?.sizeBytes
         (details.activity, details.isRetiring) = (activity.map(TopicActivityView.init), view.isRetiring ? true : nil)
         details.unmatchedMaskedFields = await unmatchedMasks(of: view.topic, for: call)
         return OK(details, version: try view.topic.version())
@@ -103,7 +109,7 @@ extension APIServer {
     private func editTopic(_ call: Call, _ edit: TopicChange) async throws -> OK<TopicItem> {
         let (name, environment) = (try call.path("topic"), try service.environment(call.query(.environment)).name)
         let topic = try await call.editing(OwnedTopic.self, OwnedTopic.id(environment, name)).updateTopic(
-            name, in: environment, edit.edit, by: call.account)
+            name, in: environment, try await self.edit(edit, for: call), by: call.account)
         var item = TopicItem(topic)
         if edit.maskedFields != nil { item.unmatchedMaskedFields = await unmatchedMasks(of: topic, for: call) }
         return OK(item, version: try topic.version())
@@ -114,10 +120,31 @@ extension APIServer {
         return names.isEmpty ? nil : names
     }
 
-    private func checkEdit(_ call: Call, _ edit: TopicChange) async throws -> OK<TopicCheck> {
+    private func checkEdit(_ call: Call, _ change: TopicChange) async throws -> OK<TopicCheck> {
+        let edit = try await edit(change, for: call)
         let violations = try await service.violations(
-            of: edit.edit, to: call.path("topic"), in: call.query(.environment), by: call.account)
-        return OK(TopicCheck(violations: violations.map(ViolationView.init)))
+            of: edit, to: call.path("topic"), in: call.query(.environment), by: call.account)
+        var check = TopicCheck(violations: violations.map(ViolationView.init))
+        if violations.isEmpty, edit.concernsRetention {
+            check.storageCost = try await service.storageCost(
+                of: view(for: call), after: edit, expecting: change.expectedBytesPerDay)
+        }
+        return OK(check)
+    }
+
+    private func edit(_ change: TopicChange, for call: Call) async throws -> TopicEdit {
+        var edit = change.edit
+        guard change.keepForEver != nil else { return edit }
+        let view = try await view(for: call)
+        // The edit itself is refused then, and says why.
+        guard view.mayEdit else { return edit }
+        let present = view.live.map(view.topic.with) ?? view.topic
+        edit.settings = try KeepForEver.applying(change.keepForEver, to: edit.settings, over: present.settings)
+        return edit
+    }
+
+    private func view(for call: Call) async throws -> TopicView {
+        try await service.topic(call.path("topic"), in: call.query(.environment), readers: false, for: call.account)
     }
 
     private func promote(_ call: Call, _ wish: PromotionWish) async throws -> Either<
@@ -175,7 +202,7 @@ extension TopicActivityView {
     fileprivate init(_ activity: TopicActivity) {
         self.init(
             recordsPerHour: activity.recordsPerHour, lastWrittenAt: activity.writtenAt.map(Moment.init),
-            readers: activity.readerCount, sizeBytes: activity.byteCount)
+            readers: activity.readerCount, sizeBytes: activity.byteCount, tieredBytes: activity.tieredByteCount)
     }
 }
 
@@ -189,10 +216,10 @@ extension PromotionView {
 }
 
 extension NewTopic {
-    var plan: TopicPlan {
+    func plan() throws -> TopicPlan {
         var plan = TopicPlan(name: name)
         plan.partitionCount = partitions ?? 0
-        plan.settings = settings?.mapValues(\.text) ?? [:]
+        plan.settings = try KeepForEver.applying(keepForEver, to: settings?.mapValues(\.text) ?? [:])
         plan.description = description ?? ""
         plan.classification = classification ?? plan.classification
         plan.maskedFields = maskedFields ?? []
@@ -252,7 +279,8 @@ extension LiveView {
         self.init(
             partitions: live.partitionCount, replicationFactor: live.replicationFactor, sizeBytes: live.byteCount,
             settings: live.settings.filter { live.ownSettings.contains($0.key) },
-            retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init))
+            retentionMilliseconds: live.retentionMilliseconds, groups: live.readers.map(GroupView.init), tier: live.tier
+        )
     }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import PortalAPI
 internal import PortalService
 internal import Primitives
 internal import Tenancy
@@ -32,6 +33,12 @@ extension PortalPages {
             for violation in violations { form.note(violation) }
             RequestTrail.note { $0.refusal = violations.first?.refusal }
             form.summary = violations.isEmpty ? edit.summary(of: view) : "This cannot be saved."
+            let expected = try visit.values.expectedBytesPerDay()
+            if violations.isEmpty, visit.isPreview,
+                let cost = try await service.storageCost(of: view, after: edit, expecting: expected)
+            {
+                form.summary += " \(cost.summary)"
+            }
             if violations.isEmpty, !visit.isPreview {
                 _ = try await service.updateTopic(name, in: environment, edit, by: visit.account)
                 return .seeOther(href(.editTopic(name), in: environment), .saved)
@@ -59,8 +66,10 @@ extension PortalPages {
         var groups = [FormView.Group(title: "In the catalogue", fields: FormField.catalogueFields(values) + [masked])]
         // Where the cluster has just stopped answering, the form keeps what was typed for it.
         if let seen = try view.live.map({ try view.topic.with($0).version() }) ?? values.filled("seen") {
-            let fields = FormField.clusterFields(values, isNew: false) + [.hidden("seen", seen)]
-            groups.append(FormView.Group(title: "In the cluster", fields: fields))
+            let fields = FormField.clusterFields(
+                values, isNew: false, hasStore: try service.environment(view.topic.environment).hasStore,
+                isKept: KeepForEver.holds(for: view.live?.settings ?? [:]))
+            groups.append(FormView.Group(title: "In the cluster", fields: fields + [.hidden("seen", seen)]))
         }
         var form = FormView(
             heading: "", action: href(.editTopic(view.topic.name), in: view.topic.environment),
@@ -132,10 +141,14 @@ extension PortalPages {
             impact == nil
             ? "Who would break cannot be told now."
             : affected.isEmpty ? "No application was seen using it." : "These would break:"
+        var loss = "All its records and schemas are gone for everybody, and nobody can bring them back."
+        if let time = view.live?.tier?.restorableMilliseconds, time > 0 {
+            loss =
+                "All its records and schemas are gone for everybody. For \(RetentionText.text(milliseconds: time)) you "
+                + "can restore its schemas and the records that are in the object store, but not the newest ones."
+        }
         return ActionView(
-            csrf: visit.session.csrfToken, does: "Delete the topic",
-            consequence:
-                "All its records and schemas are gone for everybody, and nobody can bring them back. \(outlook)",
+            csrf: visit.session.csrfToken, does: "Delete the topic", consequence: "\(loss) \(outlook)",
             button: "Delete \(topic.name)", href: href(.deleteTopic(topic.name), in: topic.environment),
             isDanger: true,
             affected: Self.shortened(affected),
@@ -225,10 +238,18 @@ extension TopicEdit {
                 try values.filled("retention.ms").map { "\(try RetentionText.milliseconds($0))" } ?? ""
             try values.requireRetentionApplies(settings["retention.ms"])
         }
+        guard values.keepsForEver == true else { return }
+        settings = try KeepForEver.applying(true, to: settings, over: view.topic.with(live).settings)
+            .filter { $0.value != live.settings[$0.key] || !live.ownSettings.contains($0.key) }
     }
 
     fileprivate func summary(of view: TopicView) -> String {
-        var sentences = settings.sorted(by: <).map { name, value in
+        let before = view.live?.settings ?? [:]
+        let after = before.merging(settings) { $1 }
+        let isKept = KeepForEver.holds(for: after) && !KeepForEver.holds(for: before)
+        var sentences = isKept ? ["It keeps its records for ever, in the object store."] : []
+        sentences += settings.sorted(by: <).filter { !isKept || KeepForEver.settings[$0.key] == nil }.map {
+            name, value in
             let (label, new) = Words.setting(name, value)
             return "\(label) becomes \(value.isEmpty ? "what is usual here" : new)."
         }
@@ -236,6 +257,9 @@ extension TopicEdit {
             new < view.live?.retentionMilliseconds ?? .max
         {
             sentences.append("Older records are deleted for good.")
+        }
+        if view.live?.tier != nil, after[KeepForEver.tierSetting]?.lowercased() != "true" {
+            sentences.append("The records that only the object store has are deleted for good.")
         }
         if let policy = settings["cleanup.policy"] {
             sentences.append(

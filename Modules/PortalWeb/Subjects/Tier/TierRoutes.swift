@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+internal import HTTPTypes
+internal import PortalAPI
+internal import PortalService
+internal import Tenancy
+
+extension APIServer {
+    var tierRoutes: [Route] {
+        [
+            Route(
+                .get, "deleted-topics", "Deleted topics that can be restored from the object store", .account,
+                query: [.environment, .tenant] + .paging, use: deletedTopics
+            ).offered(on: .deletedTopics, by: "topic deleted"),
+            Route(
+                .post, "topics/{topic}/undelete", "Restore a deleted topic from the object store", .admin,
+                query: [.environment, .deletedID], use: undeleteTopic
+            ).offered(on: .undelete(":topic"), by: "topic undelete"),
+        ]
+    }
+
+    private func deletedTopics(_ call: Call) async throws -> OK<List<DeletedTopicItem>> {
+        let topics = try await service.deletedTopics(
+            of: call.query(.tenant), in: call.query(.environment), for: call.account)
+        return OK(List(try call.page(of: topics)) { $0 })
+    }
+
+    private func undeleteTopic(_ call: Call) async throws -> OK<CreatedTopic> {
+        if let earlier = try await call.repeated(OwnedTopic.self) {
+            return OK(CreatedTopic(name: earlier.name, state: try await service.settled(earlier).state))
+        }
+        let topic = try await call.service.undeleteTopic(
+            call.path("topic"), id: call.query(.deletedID), in: call.query(.environment), by: call.account)
+        return OK(CreatedTopic(name: topic.name, state: topic.state))
+    }
+}
+
+extension Parameter {
+    fileprivate static let deletedID = Parameter(
+        name: "id", meaning: "Chooses among deleted topics of this name; absent: the one deleted last")
+}
