@@ -44,6 +44,7 @@ torture: ## Real clients on clusters that are broken in every way, ten minutes a
 	@swift build -q -c release
 	@Tests/Torture/run $(ARGS)
 	@[ -n "$(ARGS)" ] || Tests/Torture/groups
+	@[ -n "$(ARGS)" ] || .build/python/bin/python -m pytest -q -m long Tests/EndToEnd
 	@[ -n "$(ARGS)" ] || METERING_SECONDS=120 MYELIN_KILLS=100 .build/python/bin/python -m pytest -q \
 		Tests/EndToEnd/test_metering.py Tests/EndToEnd/test_durability.py
 

@@ -30,7 +30,7 @@ def read_all(node, topic, partition=0):
     return read
 
 
-@pytest.mark.parametrize("partitions, kills", [(1, KILLS), (6, KILLS // 3)])
+@pytest.mark.parametrize("partitions, kills", [(1, KILLS), pytest.param(6, KILLS // 3, marks=pytest.mark.long)])
 def test_kill_in_the_middle_of_produce(own_node, topic, partitions, kills):
     node = own_node()
     create(node, topic, partitions)

@@ -177,6 +177,7 @@ def write_much(bootstrap, topic, producer_count, record_count):
     return len(failures) + sum(producer.flush(120) for producer in producers)
 
 
+@pytest.mark.long
 def test_what_a_crowd_of_producers_needed_is_given_back(own_node, topic):
     node = own_node()
     create(node, topic, partitions=100)
@@ -193,6 +194,7 @@ def test_what_a_crowd_of_producers_needed_is_given_back(own_node, topic):
         time.sleep(0.2)
 
 
+@pytest.mark.long
 def test_a_healthy_client_notices_nothing(own_node, topic, descriptors, closing):
     node = own_node(settings=SETTINGS)
     victim = topic + "-victim"

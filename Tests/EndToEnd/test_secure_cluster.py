@@ -244,6 +244,7 @@ def waived(cluster, user):
     return {f"{one['type']}:{one['name']}" for one in resources}
 
 
+@pytest.mark.long
 def test_a_running_cluster_becomes_secure_without_an_error_for_clients(own_cluster, topic):
     """As docs/operations/make-a-cluster-secure.md has it."""
     cluster = own_cluster(controllers=1)
