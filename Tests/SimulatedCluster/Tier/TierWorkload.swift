@@ -32,7 +32,8 @@ final class TierWorkload {
         store = SimulatedStore(world: world)
         audit = TierAudit(world: world, store: store)
         archive = Archive(scene: scene)
-        switchesOff = world.streams.store.chance(1, in: 3)
+        // Brokers wait by the wall clock for the late uploads of a tier that was switched off.
+        switchesOff = world.streams.store.chance(2, in: 3) && !world.options.faults.contains(.wallClockJump)
         settings = [
             world.streams.store.pick([
                 .init(name: "local.retention.bytes", value: "1"), .init(name: "local.retention.bytes", value: "8000"),
@@ -48,6 +49,7 @@ final class TierWorkload {
     /// Brokers look for work often, and segments roll, so that there is something to free.
     static let flags = [
         "remote.log.manager.task.interval.ms": "400", "log.retention.check.interval.ms": "1000", "log.roll.ms": "2000",
+        "myelin.store.request.timeout.ms": "10000",
     ]
 
     /// `topics` with the tier's settings, after the archive. One in three gets its tier later.
