@@ -92,6 +92,7 @@ extension AlterClientQuotas.Alteration {
             let key = try checked(change)
             guard seen.insert(key).inserted else { throw .duplicateKey(key) }
             guard image.quota(key, of: entity) != change.limit else { continue }
+            if key == .tieredBytes, level < Features.tierLevel { throw .levelTooLow(level, needed: Features.tierLevel) }
             records.append(.clientQuotaChanged(entity, key, limit: change.limit))
         }
         let isNew = !image.hasQuotas(entity) && changes.contains { $0.limit != nil }

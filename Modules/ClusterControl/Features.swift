@@ -98,6 +98,7 @@ extension MetadataImage {
     /// Whether the image holds anything that metadata level `level` cannot represent.
     fileprivate func hasFacts(above level: Int16) -> Bool {
         if level < Features.tierLevel, hasTiers { return true }
+        if level < Features.tierLevel, tenantQuotas().keys.contains(where: { $0.key == .tieredBytes }) { return true }
         if level < Features.groupLevel, !configuredGroups().isEmpty { return true }
         if level < Features.bindingLevel, security.hasSecondCredentials { return true }
         if level < Features.tenantQuotaLevel, !tenantQuotas().isEmpty { return true }

@@ -189,6 +189,16 @@ extension QuotaTests {
         #expect(try MetadataSnapshot(decoding: snapshot.encoded()).image.quota(.storageBytes, of: pay) == 1)
     }
 
+    @Test("a quota of bytes in the object store needs metadata level 10, which goes back only without it")
+    func tierLevel() throws {
+        var old = try Deciding(level: 9)
+        #expect(try alter(&old, pay, [("tiered_bytes", 1)]) == .levelTooLow(9, needed: 10))
+        var deciding = try Deciding()
+        let lowering = UpdateFeatures([.init(name: Features.metadata.name, level: 9, direction: .safeDowngrade)])
+        #expect(try alter(&deciding, pay, [("tiered_bytes", 1)]) == nil)
+        #expect(try deciding.run(lowering) == [.failure(.factsInUse(current: Features.metadata.levelMax))])
+    }
+
     @Test("quotas of tenants need metadata level 7, which goes back to 6 only without them")
     func tenantLevel() throws {
         var old = try Deciding(level: 6)
