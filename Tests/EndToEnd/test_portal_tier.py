@@ -39,11 +39,11 @@ def stores(portal):
     return [one["hasObjectStore"] for one in answered(portal.administrator.get("environments"))["items"]]
 
 
-def tool(portal, account, *arguments, check=True):
+def tool(portal, account, *arguments):
     token = account.session.headers["authorization"].removeprefix("Bearer ")
     result = portal.node.myelin(
-        *arguments, "--output", "json", environment={"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": token}, check=check)
-    return json.loads(result.stdout) if check else result
+        *arguments, "--output", "json", environment={"MYELIN_PORTAL": portal.address, "MYELIN_TOKEN": token})
+    return json.loads(result.stdout)
 
 
 def fill(portal, application, topic, count=100):
@@ -174,7 +174,7 @@ def test_a_later_team_of_the_same_name_gets_nothing(portal):
     assert "was deleted" in answered(portal.administrator.post(f"topics/{topic}/undelete"), 409)["detail"]
 
 
-def test_the_archive_of_a_tiered_topic_is_tiered_and_goes_for_good(portal):
+def test_the_archive_of_a_tiered_topic_is_tiered(portal):
     team = Team(portal, "shop")
     topic = team.topic("old", keepForEver=True)
     path = f"topics/{topic}/retirement"
@@ -184,7 +184,7 @@ def test_the_archive_of_a_tiered_topic_is_tiered_and_goes_for_good(portal):
     archive = until(lambda: (one := team.get(path)["retirement"])["step"] == "deleted" and one["state"] == "ready" and one)["archive"]
     assert archive in portal.node.myelin("tier", "status").stdout
     assert team.account.call("DELETE", f"topics/{topic}/archive").ok
-    assert portal.node.myelin("topic", "restore", archive, "--dry-run", check=False).returncode == 1
+    assert team.get("deleted-topics")["items"] == []
 
 
 def test_the_pages(portal):

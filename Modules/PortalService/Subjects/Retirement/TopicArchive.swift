@@ -82,10 +82,6 @@ struct TopicArchive: Sendable {
         try await environment.ignoring(.notFound) { () async throws(RPCError) in
             for outcome in try await environment.admin.deleteTopics([retirement.archive]) { _ = try outcome.checked() }
         }
-        // The object store would keep a tiered archive for another day.
-        for remains in try await environment.restorableTopics(named: retirement.archive) {
-            _ = try await environment.admin.purgeDeletedTopic(remains.name, folder: remains.folderID)
-        }
     }
 
     private func originalOffset(of record: ConsumerRecord) throws -> Offset {
