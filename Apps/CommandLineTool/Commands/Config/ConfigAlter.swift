@@ -24,11 +24,11 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
     @OptionGroup var resourceOptions: ConfigResourceOptions
     @OptionGroup var changes: ConfigChangeOptions
 
-    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
-    var validateOnly = false
-
+    @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
+
+    private var validateOnly: Bool { confirmation.validateOnly }
 
     func validate() throws {
         if resourceOptions.resource == nil {
@@ -43,6 +43,9 @@ struct ConfigAlter: ParsableCommand, NodeCommand {
         guard let resource = resourceOptions.resource else { return }
         let alteration = Admin.ConfigResourceAlteration.with {
             ($0.resource, $0.alterations) = (resource, changes.alterations)
+        }
+        if resource.type == .topic {
+            try await changes.confirmEndOfTier(of: resource.name, confirmation, on: node, in: context)
         }
         let outcomes = try await node.client.alterConfigs([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(

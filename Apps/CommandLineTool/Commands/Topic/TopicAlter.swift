@@ -28,11 +28,11 @@ struct TopicAlter: ParsableCommand, NodeCommand {
 
     @OptionGroup var changes: ConfigChangeOptions
 
-    @Flag(name: .customLong("dry-run"), help: "Check everything, change nothing.")
-    var validateOnly = false
-
+    @OptionGroup var confirmation: ConfirmationOptions
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var outputOptions: OutputOptions
+
+    private var validateOnly: Bool { confirmation.validateOnly }
 
     func validate() throws {
         guard changes.alterations.isEmpty, partitions == nil else { return }
@@ -49,6 +49,7 @@ struct TopicAlter: ParsableCommand, NodeCommand {
             $0.configs = changes.alterations
             $0.partitionCount = partitions
         }
+        try await changes.confirmEndOfTier(of: name, confirmation, on: node, in: context)
         let outcomes = try await node.client.alterTopics([alteration], validateOnly: validateOnly)
         let report = OutcomeReport(
             outcomes: outcomes, listName: "topics",

@@ -65,6 +65,12 @@ extension AdminService {
         for given in [request.name, name] {
             if let problem = TopicName.problem(of: given) { throw RPCError(CreateTopicRefusal.illegalName(problem)) }
         }
+        let tier = TopicKey<Bool>.isTiered.name
+        if request.removedConfigs.contains(tier)
+            || request.configs.contains(where: { $0.name == tier && Bool.read($0.value) != true })
+        {
+            throw RPCError(.invalidRequest, "\(tier) must stay true, because the records stay in the object store")
+        }
         let image = await image()
         guard image.topic(named: name) == nil else {
             throw RPCError(
@@ -179,6 +185,12 @@ extension AdminService {
             warnings.append(
                 "Its replication factor is \(created.replicationFactor), and was \(source.topic.replicationFactor).")
         }
+        let sizeLimit = TopicKey<Int>.retentionBytes.name
+        if let limit = created.retention(sizeLimit),
+            partitions.contains(where: { $0.adopted?.pointer.byteCount ?? 0 > limit })
+        {
+            warnings.append("\(sizeLimit)=\(limit) is less than a partition has, so its oldest records may go at once.")
+        }
         let flaws = partitions.flatMap(\.flaws)
         if let first = flaws.first {
             let others = flaws.count > 1 ? " 'myelin tier verify' will show the \(flaws.count - 1) others." : ""
@@ -192,11 +204,8 @@ extension AdminService {
     private func retentionWarning(
         _ created: CreatedTopic, _ manifests: [Manifest], _ request: Admin.TopicRestoreRequest
     ) async throws(RPCError) -> String? {
-        func value(_ name: String) -> String? { created.configs.first { $0.name == name }?.value }
         let name = TopicKey<Int>.retentionMilliseconds.name
-        guard let retention = value(name).flatMap({ Int64($0) }), retention >= 0,
-            CleanupPolicy.read(value(TopicKey<CleanupPolicy>.cleanupPolicy.name))?.deletes == true
-        else { return nil }
+        guard let retention = created.retention(name) else { return nil }
         let limit: Timestamp = await ask { $1($0.wallClock.advanced(byMilliseconds: -retention)) }
         let total = manifests.reduce(0) { $0 + $1.byteCount }
         let expired = manifests.reduce(0) { $0 + $1.byteCount(olderThan: limit) }
@@ -212,6 +221,16 @@ extension AdminService {
 extension Restorable {
     fileprivate func matches(_ name: String, _ id: TopicID?) -> Bool {
         topic.name == name && id ?? folder.id == folder.id
+    }
+}
+
+extension CreatedTopic {
+    /// The value of `retention.ms` or `retention.bytes`; nil if it deletes nothing.
+    fileprivate func retention(_ name: String) -> Int64? {
+        func value(_ name: String) -> String? { configs.first { $0.name == name }?.value }
+        let policy = CleanupPolicy.read(value(TopicKey<CleanupPolicy>.cleanupPolicy.name))
+        guard policy?.deletes == true, let limit = value(name).flatMap({ Int64($0) }), limit >= 0 else { return nil }
+        return limit
     }
 }
 
