@@ -138,10 +138,15 @@ def test_twenty_times_the_local_limit_reads_back_after_kills_and_leaves_no_garba
             written.extend(numbers)
             committed.extend(numbers if commits else [])
 
+    def flushed():
+        """A transaction's marker may follow its commit by a restart, and until then its records are not stable."""
+        node.myelin("tier", "flush", topic)
+        found = status(node, topic)
+        return found["pendingByteCount"] == 0 and found
+
     # A request that hangs lands after the node has died.
     for fault in (None, "hangs", "loses answers", "full"):
-        node.myelin("tier", "flush", topic)
-        end, request_count = status(node, topic)["endOffset"], bucket.counts.total()
+        end, request_count = until(flushed, SECONDS)["endOffset"], bucket.counts.total()
         with bucket.failing(fault):
             write_transactions()
             until(lambda count=request_count: bucket.counts.total() > count, SECONDS)
@@ -150,7 +155,7 @@ def test_twenty_times_the_local_limit_reads_back_after_kills_and_leaves_no_garba
         node.start()
 
     assert len(written) * VALUE_BYTES > 20 * MIB
-    node.myelin("tier", "flush", topic)
+    until(flushed, SECONDS)
     until(lambda: status(node, topic)["localByteCount"] < 2 * MIB, SECONDS)
     assert numbers_in(node, topic, "read_uncommitted") == written
     assert numbers_in(node, topic) == committed
@@ -217,11 +222,12 @@ def test_nothing_is_deleted_while_the_manifest_is_missing_or_the_store_is_ahead(
     node.says(f"the tier of {topic}-0 has stopped: the object {later} is newer than the metadata")
     write(node, topic, range(10, 110))
     bucket.delete(later)
-    until(lambda: f"{manifest} is missing" in node.myelin("tier", "flush", topic, check=False).stderr, SECONDS)
+    flush = ("tier", "flush", topic, "--timeout", "1s")
+    until(lambda: f"{manifest} is missing" in node.myelin(*flush, check=False).stderr, SECONDS)
     assert set(bucket.objects(folder)) == before - {later} and local_start(node, topic) == 0
 
     bucket.write(manifest, content)
-    node.myelin("tier", "flush", topic)
+    until(lambda: node.myelin(*flush, check=False).returncode == 0, SECONDS)
     until(lambda: stray not in bucket.objects(folder) and local_start(node, topic) > 0, SECONDS)
     assert bucket.read(foreign) == b"made up"
     assert numbers_in(node, topic) == list(range(110))
