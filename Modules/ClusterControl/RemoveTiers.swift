@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-internal import Metadata
+public import Metadata
 public import Primitives
 
 /// Gives up retired folders in two steps, between which a broker removes their objects.
@@ -20,13 +20,23 @@ public struct RemoveTiers: ControllerCommand {
     /// The ids of the folders.
     public var folders: [TopicID]
 
-    public init(_ step: Step, _ folders: [TopicID]) { (self.step, self.folders) = (step, folders) }
+    /// A folder of a lost cluster among them, which this cluster takes on only to discard it.
+    public var lost: TierFolder?
+
+    public init(_ step: Step, _ folders: [TopicID], lost: TierFolder? = nil) {
+        (self.step, self.folders, self.lost) = (step, folders, lost)
+    }
 
     /// The folders that the step was refused for: a topic has them, or they are not discarded yet.
     public typealias Outcome = [TopicID]
 
     public func decide(on state: ControllerState, using entropy: inout Entropy) -> Decision<Outcome> {
         var decision = Decision<Outcome>([])
+        if let lost, state.image.tier(inFolder: lost.id) == nil {
+            guard state.image.canTier else { return Decision(folders) }
+            let retirement = TierRetirement(time: state.time, leaderEpoch: LeaderEpoch(Int32.max), remains: nil)
+            decision.records.append(.tierSet(lost, .retired(retirement)))
+        }
         for id in folders {
             guard let tier = state.image.tier(inFolder: id) else { continue }
             guard var retirement = tier.retirement, step == .discard || retirement.remains == nil else {

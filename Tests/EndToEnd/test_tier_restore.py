@@ -160,6 +160,12 @@ def test_another_cluster_takes_a_topic_over_and_the_first_leaves_its_objects_alo
     assert values_in(other, topic) == words("old") + words("new")
     other.myelin("tier", "verify", topic)
 
+    # To the first cluster the topic now looks lost, and only its id selects it.
+    lost = until(lambda: ask(node, "tier", "list", topic)["topics"], SECONDS)[0]
+    assert "--id" in refusal(node, "tier", "purge", topic, "--yes") and objects(store, topic)
+    node.myelin("tier", "purge", topic, "--id", lost["id"], "--yes")
+    until(lambda: not objects(store, topic), SECONDS)
+
 
 def test_verify_names_what_is_missing_damaged_or_garbage(node, store, topic):
     fill(node, topic, words("checked"))

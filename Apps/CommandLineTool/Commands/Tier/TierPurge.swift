@@ -11,7 +11,8 @@ struct TierPurge: ParsableCommand, NodeCommand {
     static let configuration = CommandConfiguration(
         commandName: "purge", abstract: "Removes the objects of a deleted topic now, for good.",
         discussion: """
-            Takes every deleted topic of the name, or the one of --id. A topic that exists is never touched. Says what \
+            Takes every deleted topic of the name, or the one of --id, which may also be a topic of a lost cluster. \
+            A topic of this cluster that exists is never touched. Says what \
             will be lost and asks; without a terminal it needs --yes.
 
             EXAMPLES:
@@ -31,8 +32,12 @@ struct TierPurge: ParsableCommand, NodeCommand {
         var purge = try await node.client.purgeDeletedTopic(name, folder: namesake.folder, validateOnly: true)
         var verb = "would remove"
         if !confirmation.validateOnly {
+            let others = purge.topics.filter { $0.expiresAt == nil }.map {
+                "Cluster \($0.clusterID) must not be running. "
+            }
             try context.confirm(
-                ["This removes \(loss(purge)) from the object store. It cannot be undone."], "Remove the objects?",
+                ["\(others.joined())This removes \(loss(purge)) from the object store. It cannot be undone."],
+                "Remove the objects?",
                 unless: confirmation.yes)
             purge = try await node.client.purgeDeletedTopic(name, folder: namesake.folder)
             verb = purge.isRemoved ? "removed" : "a broker goes on removing"
@@ -45,6 +50,9 @@ struct TierPurge: ParsableCommand, NodeCommand {
     }
 
     private func loss(_ purge: Admin.TierPurgeResponse) -> String {
+        if let lost = purge.topics.first(where: { $0.expiresAt == nil }) {
+            return "the objects of topic \(name) of cluster \(lost.clusterID)"
+        }
         let size = Units.bytes(purge.topics.reduce(0) { $0 + ($1.byteCount ?? 0) })
         return "\(size) of \(Units.count(Int64(purge.topics.count), "deleted topic")) named \(name)"
     }

@@ -75,7 +75,7 @@ struct TopicListReport: Report {
             table.add([
                 Cell(topic.name), "\(topic.partitionCount)", "\(topic.replicationFactor)",
                 Cell(topic.records),
-                Cell(topic.isCounted ? Units.bytes(topic.byteCount) : "-"), Cell(topic.cleanupPolicy),
+                Cell(topic.shownSize), Cell(topic.cleanupPolicy),
                 topic.state,
             ])
         }
@@ -114,5 +114,11 @@ extension Admin.TopicSummary {
             "underReplicatedPartitionCount": .integer(underReplicatedPartitionCount),
             "offlinePartitionCount": .integer(offlinePartitionCount),
         ]
+    }
+}
+
+extension Admin.TopicSummary {
+    fileprivate var shownSize: String {
+        (isCounted ? Units.bytes(byteCount) : "-") + (tier.map { " (\(Units.bytes($0.byteCount)) in store)" } ?? "")
     }
 }

@@ -71,7 +71,7 @@ extension Doctor {
             return finding(
                 .tierUploads, fault == nil ? .warning : .error, "topic \(topic)",
                 "Uploads of \(count) of \(topic) on \(broker) \(fault.map { "fail: \($0.message)" } ?? "are behind"). "
-                    + "\(pending >> 20) MiB cannot be freed, and a restore would lack them.",
+                    + "Up to \((pending >> 20) + 1) MiB cannot be freed, and a restore would lack them.",
                 fault == nil
                     ? "Raise remote.log.manager.copy.max.bytes.per.second, or look at the store's speed."
                     : "See docs/operations/tier.md.", command: "myelin tier status \(topic)")

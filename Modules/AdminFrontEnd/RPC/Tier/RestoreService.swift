@@ -101,12 +101,23 @@ extension AdminService {
     }
 
     func tierPurge(_ request: Admin.TierPurgeRequest) async throws -> Admin.TierPurgeResponse {
-        let topics = await deletedTopics().filter { $0.matches(request.name, request.folderID) }
-        guard !topics.isEmpty else { throw RPCError.notRestorable(request.name, request.folderID, "deleted topic") }
+        // Another cluster may be using a topic that looks lost, so a name alone never selects one.
+        let topics =
+            request.folderID == nil
+            ? await deletedTopics().filter { $0.topic.name == request.name }
+            : try await restorables(named: request.name, request.folderID)
+        guard !topics.isEmpty else {
+            throw RPCError(
+                .notFound, "this cluster keeps no deleted topic '\(request.name)'",
+                remedy: "A topic of a lost cluster needs the --id that 'myelin tier list' shows.")
+        }
         var response = Admin.TierPurgeResponse.with { $0.topics = topics.map(\.message) }
         guard !request.validateOnly else { return response }
-        let kept = try await command(RemoveTiers(.discard, topics.map(\.folder.id)))
-        guard kept.count < topics.count else { throw RPCError(.refused, "'\(request.name)' has just been restored") }
+        let kept = try await command(
+            RemoveTiers(.discard, topics.map(\.folder.id), lost: topics.first { $0.tier == nil }?.folder))
+        guard kept.count < topics.count else {
+            throw RPCError(.refused, "'\(request.name)' has just been restored, or this cluster cannot tier topics")
+        }
         response.topics.removeAll { kept.contains($0.folderID) }
         let objects = try await tierObjects()
         let prefixes = topics.filter { !kept.contains($0.folder.id) }.map(\.folder.prefix)
@@ -138,7 +149,7 @@ extension AdminService {
         for prefix in [PartitionFolder.prefix(name: name), PartitionFolder.root] where found.isEmpty {
             found = try await lostTopics(below: prefix).filter { $0.matches(name, folder) }
         }
-        guard !found.isEmpty else { throw RPCError.notRestorable(name, folder, "deleted or lost topic") }
+        guard !found.isEmpty else { throw RPCError.notRestorable(name, folder) }
         return found.sorted { $0.time > $1.time }
     }
 
@@ -245,9 +256,10 @@ extension Manifest {
 }
 
 extension RPCError {
-    fileprivate static func notRestorable(_ name: String, _ folder: TopicID?, _ kind: String) -> RPCError {
+    fileprivate static func notRestorable(_ name: String, _ folder: TopicID?) -> RPCError {
         RPCError(
-            .notFound, "the object store has no \(kind) '\(name)'\(folder.map { " with id \($0)" } ?? "")",
+            .notFound,
+            "the object store has no deleted or lost topic '\(name)'\(folder.map { " with id \($0)" } ?? "")",
             remedy: "'myelin tier list' shows what can be restored. A topic must have been tiered.")
     }
 }

@@ -109,7 +109,7 @@ extension RPCError {
     fileprivate init(_ fault: TierFault) {
         switch fault {
         case .store(let fault): self.init(fault)
-        case .copyIsDisabled, .overtaken, .noStore:
+        case .copyIsDisabled, .overtaken, .noStore, .missing, .gap:
             self.init(.refused, "\(fault)", remedy: "See docs/operations/tier.md.", isRetryable: false)
         default: self.init(.storageFault, "\(fault)", remedy: "'myelin doctor' tells more.", isRetryable: true)
         }
