@@ -70,7 +70,8 @@ public struct ManifestDraft: Sendable {
         trimEpochs()
     }
 
-    /// Puts rewritten pieces in the place of those with the same offsets. The start may have moved since they were read.
+    /// Puts rewritten pieces in the place of those with the same offsets. The start may have moved since they were
+    /// read.
     ///
     /// - Returns: False, with nothing changed, if the pieces do not begin and end where present ones do.
     public mutating func swap(in pieces: [PieceEntry]) -> Bool {

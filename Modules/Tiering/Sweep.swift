@@ -55,8 +55,8 @@ public struct Sweep: Sendable {
 extension ObjectName {
     /// Whether this object shows that the folder has had commits which the leader's metadata lacks.
     ///
-    /// A later epoch is that of a cluster which has restored the topic. A piece that follows a later commit is left from
-    /// before a backup of the metadata was restored.
+    /// A later epoch is that of a cluster which has restored the topic. A piece that follows a later commit is left
+    /// from before a backup of the metadata was restored.
     /// - Parameters:
     ///   - sequence: That of the pointer; 0 if there is none. Nil while a restored topic has yet to claim the folder,
     ///     since its former cluster may still be writing.

@@ -101,7 +101,8 @@ extension TierLeader {
 // MARK: Rewriting pieces
 
 extension TierLeader {
-    /// A name for a rewritten piece. Sweeps leave the object alone until it is swapped in or `discardRewrite` is called.
+    /// A name for a rewritten piece. Sweeps leave the object alone until it is swapped in or `discardRewrite` is
+    /// called.
     package func nameForPiece(at offset: Offset) -> ObjectName {
         let name = newName(.piece, at: offset)
         reserved.insert(name)

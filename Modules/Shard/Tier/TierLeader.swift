@@ -9,8 +9,9 @@ internal import Tiering
 
 /// The leader of one tiered partition in one epoch: the only writer of the partition's manifests.
 ///
-/// It works in turns, which `TierWriter` gives out. A turn does one thing and makes at most one commit, and it lasts until
-/// the shard's metadata has that commit. Only one turn runs at a time. A turn that fails leaves nothing but garbage.
+/// It works in turns, which `TierWriter` gives out. A turn does one thing and makes at most one commit, and it lasts
+/// until the shard's metadata has that commit. Only one turn runs at a time. A turn that fails leaves nothing but
+/// garbage.
 /// - SeeAlso: docs/internals/tier.md
 package final class TierLeader {
     /// The kinds of turns.

@@ -11,8 +11,8 @@ internal import Tiering
 
 /// Gives turns to the tiered partitions that one shard leads, and sends their commits together.
 ///
-/// Partitions wait in the order in which their work became due, and each turn is small, so none starves. The turns under
-/// way have a limit in number and in memory. A shard that leads no tiered partition sets no timer.
+/// Partitions wait in the order in which their work became due, and each turn is small, so none starves. The turns
+/// under way have a limit in number and in memory. A shard that leads no tiered partition sets no timer.
 /// - SeeAlso: docs/internals/tier.md
 package final class TierWriter {
     /// The memory for pieces under way, shared out among the shards. A shard may always have one piece.
