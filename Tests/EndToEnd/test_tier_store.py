@@ -22,8 +22,8 @@ def node(bucket):
 
 
 def lines(node, start=0):
-    """What the node has logged about the store, and all its warnings and errors."""
-    return [line for line in node.errors[start:] if any(word in line for word in (WORKS, "warning", "error"))]
+    """What the node has logged about the store, or about any tier that has stopped."""
+    return [line for line in node.errors[start:] if "object store" in line or "the tier of" in line]
 
 
 def recovers(node, topic, start, cause):
