@@ -3,13 +3,17 @@
 internal import Dispatch
 internal import Glibc
 public import Primitives
+internal import Synchronization
 
 /// Keeps each object as a file below one folder, which the brokers of a cluster must share.
-public struct FolderStore: ObjectStore {
+public final class FolderStore: ObjectStore {
     /// A file has this ending until it is whole. One that a crash has left is listed, so that it is deleted as garbage.
     private static let unfinished = ".part"
+    /// An empty folder that tells the store from what is at its path while its file system is not mounted.
+    private static let marker = ".myelin-store"
 
     private let root: String
+    private let hasSeenMarker = Atomic(false)
     /// The calls block, so they stay off the threads of Swift's tasks. Reads do not wait for a write's sync.
     private let reads = DispatchQueue(label: "store-reads", attributes: .concurrent)
     private let writes = DispatchQueue(label: "store-writes")
@@ -19,7 +23,8 @@ public struct FolderStore: ObjectStore {
 
     public func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
         let path = path(of: name)
-        try await run(on: writes) { () throws(ObjectStoreFault) in
+        try await run(on: writes) { [self] () throws(ObjectStoreFault) in
+            if !hasSeenMarker.load(ordering: .relaxed) { try Self.makeFolder("\(root)/\(Self.marker)") }
             try Self.makeFolder(Self.parent(of: path))
             do throws(ObjectStoreFault) {
                 try Self.write(parts, to: path + Self.unfinished)
@@ -30,6 +35,7 @@ public struct FolderStore: ObjectStore {
                 throw error.kind == .missing ? ObjectStoreFault(.away, error.reason) : error
             }
             try Self.synchronize(folder: Self.parent(of: path))
+            try checkMarker()
         }
     }
 
@@ -47,7 +53,7 @@ public struct FolderStore: ObjectStore {
     }
 
     public func list(_ prefix: String, after last: String?) async throws(ObjectStoreFault) -> [StoredObject] {
-        try await run(on: reads) { () throws(ObjectStoreFault) in
+        try await run(on: reads) { [self] () throws(ObjectStoreFault) in
             var found: [StoredObject] = []
             try collect(in: "", prefix: prefix, after: last ?? "", into: &found)
             return found
@@ -56,7 +62,7 @@ public struct FolderStore: ObjectStore {
 
     public func delete(_ name: String) async throws(ObjectStoreFault) {
         let path = path(of: name)
-        try await run(on: writes) { () throws(ObjectStoreFault) in
+        try await run(on: writes) { [self] () throws(ObjectStoreFault) in
             if unsafe unlink(path) != 0, errno != ENOENT { try Self.check(-1, "deleted", path) }
             var folder = Self.parent(of: path)
             while folder.count > root.count, unsafe rmdir(folder) == 0 { folder = Self.parent(of: folder) }
@@ -93,8 +99,21 @@ public struct FolderStore: ObjectStore {
     private func run<Value: Sendable>(
         on queue: DispatchQueue, _ work: @escaping @Sendable () throws(ObjectStoreFault) -> Value
     ) async throws(ObjectStoreFault) -> Value {
-        try await withCheckedContinuation { caller in queue.async { caller.resume(returning: Result(catching: work)) } }
-            .get()
+        let checked: @Sendable () throws(ObjectStoreFault) -> Value = { [self] () throws(ObjectStoreFault) in
+            try checkMarker()
+            return try work()
+        }
+        let result: Result<Value, ObjectStoreFault> = await withCheckedContinuation { caller in
+            queue.async { caller.resume(returning: Result(catching: checked)) }
+        }
+        return try result.get()
+    }
+
+    /// A store that was there is never begun again, because its objects would be hidden when the real one is back.
+    private func checkMarker() throws(ObjectStoreFault) {
+        if unsafe access("\(root)/\(Self.marker)", F_OK) == 0 { return hasSeenMarker.store(true, ordering: .relaxed) }
+        guard hasSeenMarker.load(ordering: .relaxed) else { return }
+        throw ObjectStoreFault(.away, "\(root)/\(Self.marker) has vanished: is the folder's file system mounted?")
     }
 }
 

@@ -64,6 +64,20 @@ struct StoreConformanceTests {
         }
     }
 
+    @Test("a folder that vanishes is away until it is back, and is not made again") func vanishing() async throws {
+        let files = FileManager.default
+        let root = files.temporaryDirectory.appending(path: "myelin-store-\(UUID())").path
+        defer { try? files.removeItem(atPath: root) }
+        let store = FolderStore(at: root)
+        try await store.put("a", [[1]])
+        try files.moveItem(atPath: root, toPath: root + ".away")
+        let writing = await #expect(throws: ObjectStoreFault.self) { try await store.put("b", [[2]]) }
+        let reading = await #expect(throws: ObjectStoreFault.self) { try await store.get("a", nil) }
+        #expect(writing?.kind == .away && reading?.kind == .away)
+        try files.moveItem(atPath: root + ".away", toPath: root)
+        #expect(try await store.list("", after: nil).map(\.name) == ["a"])
+    }
+
     @Test("a location is a bucket with a prefix, or a folder") func locations() {
         #expect(StoreLocation("S3://logs//eu/myelin/") == .bucket("logs", prefix: "eu/myelin/"))
         #expect(StoreLocation("s3://logs") == .bucket("logs", prefix: ""))

@@ -115,7 +115,7 @@ public struct TierCompaction: Sendable {
         batches = Batches(object.slice(from: 0, count: piece.byteCount))
         mapping?.expect(footer.aborted)
         retention?.expect(footer.aborted)
-        // A pass removes every aborted batch. The list must go too, before its markers can: it would hide later records.
+        // A pass removes every aborted batch. The list must go too: without its markers it would hide later records.
         if retention != nil { rewriter.begin(piece, isChanged: !footer.aborted.isEmpty) }
     }
 
