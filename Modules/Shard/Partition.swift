@@ -92,6 +92,8 @@ package final class Partition {
     /// Present from the partition's first commit to the tier.
     package internal(set) var tierPointer: TierPointer?
     var isRestartingAtTier = false
+    /// The latest object that a reader could not get although the store works.
+    var tierReadFault: (fault: TierFault, at: Instant)?
     private var replicated: [Replicated] = []
     /// How many entries at the end of `replicated` are staged but not yet written.
     private var stagedReplicatedCount = 0

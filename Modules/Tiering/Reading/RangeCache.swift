@@ -29,7 +29,9 @@ public struct RangeCache: Sendable {
         /// Whether a consumer has had to wait for the range.
         var wasLate: Bool
         var content: (batches: VerifiedBatches, since: Instant)?
-        /// Whether a consumer has read past the range.
+        /// Whether a consumer has asked for the range, and not only a search.
+        var hasConsumer = false
+        /// Whether a consumer has read past the range, or the search that needed it has got it.
         var isSpent = false
 
         var byteCount: Int { RangeCache.cost(of: load.range) }
@@ -83,7 +85,14 @@ public struct RangeCache: Sendable {
         defer { partitions[id] = partition }
         partition.readAt = now
         guard let index = Self.index(holding: offset, in: partition.slots) else { return .absent }
-        if let content = partition.slots[index].content { return .loaded(content.batches) }
+        if isConsumer { partition.slots[index].hasConsumer = true }
+        if let content = partition.slots[index].content {
+            if !partition.slots[index].hasConsumer, !partition.slots[index].isSpent {
+                partition.slots[index].isSpent = true
+                spent.append(partition.slots[index].load)
+            }
+            return .loaded(content.batches)
+        }
         // The window grows only for a consumer that is faster than the store.
         if isConsumer, !partition.slots[index].wasLate {
             partition.slots[index].wasLate = true
@@ -172,6 +181,13 @@ public struct RangeCache: Sendable {
     }
 
     public mutating func failed(_ load: Load) { remove(load) }
+
+    /// Drops the loaded ranges that hold `offset` and are of another piece than the one that has it now.
+    public mutating func dropReplaced(at offset: Offset, of id: PartitionID, by piece: PieceEntry) {
+        for slot in slots(of: id) where slot.content != nil && slot.offsets.contains(offset) {
+            if slot.load.range.piece.name != piece.name { remove(slot.load) }
+        }
+    }
 
     /// Drops old ranges, and those of partitions that are no longer read.
     public mutating func expire(at now: Instant) {

@@ -59,7 +59,7 @@ extension Doctor {
         ]
     }
 
-    /// One finding for each topic whose uploads fail or are behind.
+    /// One finding for each topic whose uploads are behind, or whose uploads or reads fail.
     func tierUploads() -> [Admin.Finding] {
         guard let status = facts.tier?.status, status.brokers.first?.error == nil else { return [] }
         let limit = facts.view.wallClock.advanced(byMilliseconds: -Self.uploadMillisecondsMax)
@@ -68,10 +68,12 @@ extension Doctor {
             let fault = rows.sorted { $0.partition < $1.partition }.compactMap(\.error).first
             let pending = rows.reduce(0) { $0 + $1.pendingByteCount }
             let count = rows.count == 1 ? "1 partition" : "\(rows.count) partitions"
+            let subject = "\(count) of \(topic) on \(broker)"
+            let trouble = fault.map { "The tier of \(subject) fails: \($0.message)." } ?? "Uploads of \(subject) are behind."
+            let risk = " Up to \((pending >> 20) + 1) MiB cannot be freed, and a restore would lack them."
             return finding(
                 .tierUploads, fault == nil ? .warning : .error, "topic \(topic)",
-                "Uploads of \(count) of \(topic) on \(broker) \(fault.map { "fail: \($0.message)" } ?? "are behind"). "
-                    + "Up to \((pending >> 20) + 1) MiB cannot be freed, and a restore would lack them.",
+                pending > 0 ? trouble + risk : trouble,
                 fault == nil
                     ? "Raise remote.log.manager.copy.max.bytes.per.second, or look at the store's speed."
                     : "See docs/operations/tier.md.", command: "myelin tier status \(topic)")

@@ -85,6 +85,11 @@ extension BrokerShard {
         (row.localByteCount, row.pendingByteCount) = (partition.log.byteCount, leader.pendingByteCount)
         row.dueSince = leader.uploadDueSince.map { wallClock.advanced(byMilliseconds: -now.milliseconds(since: $0)) }
         row.error = leader.fault.map { RPCError($0) }
+        if row.error == nil, let fault = readFault(of: partition) {
+            row.error = RPCError(
+                .storageFault, "readers are held up: \(fault)", remedy: "See docs/operations/tier.md.",
+                isRetryable: true)
+        }
         return row
     }
 

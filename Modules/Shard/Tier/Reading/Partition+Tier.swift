@@ -27,6 +27,15 @@ extension Partition {
 }
 
 extension BrokerShard {
+    /// A reader that is held up fails far more often than this.
+    private static let readFaultMilliseconds: Int64 = 10_000
+
+    /// What holds up readers of the partition's tier at present, other than an outage of the store.
+    package func readFault(of partition: Partition) -> TierFault? {
+        guard let (fault, at) = partition.tierReadFault else { return nil }
+        return now < at.advanced(byMilliseconds: Self.readFaultMilliseconds) ? fault : nil
+    }
+
     /// Gives a partition the folder and the pointer that the metadata has for it.
     func noteTier(of partition: Partition) {
         let tier = image.tier(of: partition.id.topic)

@@ -88,7 +88,7 @@ final class TierIndexes {
         case .success(let value): reply(value)
         case .failure(let fault):
             distrustManifest(of: partition.id)
-            shard.tierReader.pause(after: fault) { reply(nil) }
+            shard.tierReader.pause(after: fault, of: partition.id) { reply(nil) }
         }
     }
 

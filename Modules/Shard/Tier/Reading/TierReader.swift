@@ -45,6 +45,7 @@ final class TierReader {
     ///
     /// - Parameter isConsumer: Whether to read ahead.
     func batches(at offset: Offset, of partition: Partition, isConsumer: Bool) -> VerifiedBatches? {
+        if partition.settings.compacts { dropReplaced(at: offset, of: partition) }
         let found = cache.lookUp(offset, of: partition.id, isConsumer: isConsumer, at: shard.now)
         tick()
         guard case .absent = found else {
@@ -87,6 +88,15 @@ final class TierReader {
     }
 
     // MARK: Ranges
+
+    /// Keeps readers from a piece that compaction has replaced: they could get a value there whose tombstone is gone.
+    /// This takes effect at once if the manifest is in memory, and otherwise when it has been loaded.
+    private func dropReplaced(at offset: Offset, of partition: Partition) {
+        guard cache.isLoaded(offset, of: partition.id), let folder = partition.objectFolder else { return }
+        indexes.find(TierQuery(from: offset), of: partition, in: folder) { [self] found in
+            if let piece = found?.piece { cache.dropReplaced(at: offset, of: partition.id, by: piece) }
+        }
+    }
 
     private func readAhead(of offset: Offset, in partition: Partition) {
         guard let next = cache.offsetAhead(of: offset, in: partition.id), next < partition.log.logStartOffset,
@@ -163,7 +173,7 @@ final class TierReader {
         _ path: String, _ positions: Range<Int>, of id: PartitionID,
         decode: @escaping @Sendable (SharedBytes) throws(TierFormatError) -> Value, reply: @escaping (Value?) -> Void
     ) {
-        let fail = { [self] (fault: TierFault) in pause(after: fault) { reply(nil) } }
+        let fail = { [self] (fault: TierFault) in pause(after: fault, of: id) { reply(nil) } }
         guard let store = shard.store else { return fail(.noStore) }
         tick()
         store.get(path, positions) { [self] outcome in
@@ -185,10 +195,11 @@ final class TierReader {
         }
     }
 
-    /// Logs a fault, unless it is the store's, which the port logs. Then it runs `body` after a pause.
-    func pause(after fault: TierFault, then body: @escaping () -> Void) {
+    /// Reports a fault, unless it is the store's, which the port logs. Then it runs `body` after a pause.
+    func pause(after fault: TierFault, of id: PartitionID, then body: @escaping () -> Void) {
         shard.schedule(afterMilliseconds: Self.pauseMilliseconds, body)
         if case .store = fault { return }
+        shard.partitions[id]?.tierReadFault = (fault, shard.now)
         shard.logger.error("readers of the tier are held up: \(fault)", limitedBy: "tier readers")
     }
 
