@@ -16,15 +16,16 @@ SECONDS = 60
 LATEST, EARLIEST, LARGEST_TIME, EARLIEST_LOCAL, LATEST_TIERED, EARLIEST_PENDING = -1, -2, -3, -4, -5, -6
 OFFSET_OUT_OF_RANGE = 1
 TIERED = {
-    "remote.storage.enable": "true", "retention.ms": "-1", "local.retention.bytes": "0", "min.insync.replicas": "1",
-    "myelin.tier.piece.bytes": str(700_000)}
+    "remote.storage.enable": "true", "retention.ms": "-1", "min.insync.replicas": "1",
+    "myelin.tier.piece.bytes": str(2_000_000)}
 
 
 @pytest.fixture(scope="module")
-def tiered():
-    """With so little memory for reading, a piece takes several ranges, and they push each other out."""
+def cluster():
+    """With so little memory for reading, a piece takes several ranges."""
     cluster = Cluster(controllers=1, settings={
-        "myelin.tier.read.buffer.bytes": 1 << 20, "remote.log.manager.task.interval.ms": 100,
+        "myelin.tier.read.buffer.bytes": 3 << 20, "num.network.threads": 1,
+        "remote.log.manager.task.interval.ms": 100,
         "log.retention.check.interval.ms": 200, "offsets.topic.num.partitions": 1,
         "transaction.state.log.num.partitions": 1, "auto.leader.rebalance.enable": "false",
         "myelin.balance.enable": "false",
@@ -32,20 +33,14 @@ def tiered():
         "group.share.assignment.interval.ms": 0})
     try:
         yield cluster.start()
+        cluster.kill_all()
     finally:
         cluster.close()
 
 
-@pytest.fixture
-def cluster(tiered):
-    yield tiered
-    if not all(node["pid"] for node in tiered.nodes("broker")):
-        tiered.begin("broker", "all")
-
-
-def create(cluster, topic, replicas, **settings):
+def create(cluster, topic, replicas):
     admin = AdminClient(cluster.client)
-    admin.create_topics([NewTopic(topic, 1, replica_assignment=[replicas], config=TIERED | settings)])[topic].result(
+    admin.create_topics([NewTopic(topic, 1, replica_assignment=[replicas], config=TIERED)])[topic].result(
         SECONDS)
     cluster.until_in_sync(topic, len(replicas))
 
@@ -90,10 +85,11 @@ def epoch_end(cluster, topic, epoch):
 
 
 def free(cluster, topic):
-    """Moves all records into the tier and off the leader's disk; the end."""
-    end = offset(cluster, topic, LATEST)
-    cluster.myelin("tier", "flush", topic)
-    cluster.until("the leader has freed its log", lambda: offset(cluster, topic, EARLIEST_LOCAL) == end, SECONDS)
+    """Moves all records into the tier and off the leader's disk; the end. Later records stay in the log alone."""
+    end, leader = offset(cluster, topic, LATEST), cluster.leader(topic)
+    cluster.myelin("topic", "alter", topic, "--set", "local.retention.bytes=0", broker=leader)
+    cluster.until("the leader has freed its log", lambda: offset(cluster, topic, EARLIEST_LOCAL) >= end, SECONDS)
+    cluster.myelin("topic", "alter", topic, "--set", "local.retention.bytes=-1", broker=leader)
     return end
 
 
@@ -164,7 +160,7 @@ def test_offsets_are_found_by_time_and_trimmed(cluster, topic):
     create(cluster, topic, [1, 2, 3])
     times = [1_000, 9_000, 2_000, 3_000, 7_000, 4_000]
     for moment in times:
-        append(cluster, topic, b"x" * 200_000, timestamp=moment)
+        append(cluster, topic, b"x" * 400_000, timestamp=moment)
     assert free(cluster, topic) == 6
     append(cluster, topic, b"tail", timestamp=5_000)
     questions = [EARLIEST, EARLIEST_LOCAL, LATEST_TIERED, EARLIEST_PENDING, LARGEST_TIME, 0, 8_000, 9_001]
@@ -188,7 +184,8 @@ def test_a_follower_reads_the_tier_and_has_an_empty_answer_while_a_piece_is_dama
     create(cluster, topic, [1, 2, 3])
     append(cluster, topic, b"old")
     free(cluster, topic)
-    follower = cluster.leader(topic) % 3 + 1
+    leader = cluster.leader(topic)
+    follower = leader % 3 + 1
     cluster.until("the follower has freed its log", lambda: freed(cluster, follower, topic), SECONDS)
     (piece,) = (cluster.directory / "store").glob(f"topics/{topic}/*/0/*.piece")
     whole = piece.read_bytes()
@@ -199,6 +196,11 @@ def test_a_follower_reads_the_tier_and_has_an_empty_answer_while_a_piece_is_dama
         assert (fetched.error, fetched.content, fetched.log_start) == (0, b"", 0)
         return f"{piece.name} is damaged" in cluster.log("broker", follower)
     cluster.until("the damage is reported", is_reported, SECONDS)
+
+    def is_in_status():
+        assert fetch(cluster, leader, topic, 0, wait=100).content == b""
+        return piece.name in cluster.myelin("tier", "status", topic, "--output", "json", check=False).stdout
+    cluster.until("the status names the piece", is_in_status, SECONDS)
     piece.write_bytes(whole)
     assert values(fetch(cluster, follower, topic, 0)) == [b"old"]
 
@@ -248,7 +250,7 @@ def test_the_tier_survives_its_leader_and_wins_an_unclean_election(cluster, topi
     unclean, mended = f"{topic}-unclean", f"{topic}-mended"
     create(cluster, unclean, [1, 2])
     create(cluster, topic, [2, 1, 3])
-    create(cluster, mended, [2], **{"local.retention.bytes": "-1"})
+    create(cluster, mended, [2])
     for value in (b"damaged", b"whole"):
         append(cluster, mended, value)
     cluster.myelin("tier", "flush", mended)

@@ -69,7 +69,8 @@ extension Doctor {
             let pending = rows.reduce(0) { $0 + $1.pendingByteCount }
             let count = rows.count == 1 ? "1 partition" : "\(rows.count) partitions"
             let subject = "\(count) of \(topic) on \(broker)"
-            let trouble = fault.map { "The tier of \(subject) fails: \($0.message)." } ?? "Uploads of \(subject) are behind."
+            let trouble =
+                fault.map { "The tier of \(subject) fails: \($0.message)." } ?? "Uploads of \(subject) are behind."
             let risk = " Up to \((pending >> 20) + 1) MiB cannot be freed, and a restore would lack them."
             return finding(
                 .tierUploads, fault == nil ? .warning : .error, "topic \(topic)",
