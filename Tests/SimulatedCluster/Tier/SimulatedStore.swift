@@ -25,7 +25,7 @@ final class SimulatedStore {
     }
 
     func beginOutage() {
-        let span = world.streams.store.span(.milliseconds(100), world.options.faultInterval)
+        let span = world.streams.store.span(.milliseconds(100), world.options.faultInterval / 3)
         outage = (world.now + span, world.streams.store.pick([.away, .slow, .full, .refused]))
         world.note("store fails", nil, span / .milliseconds(1))
     }
@@ -54,7 +54,7 @@ final class SimulatedStore {
     }
 
     private func strikes(_ fault: Fault) -> Bool {
-        guard world.has(fault), world.streams.store.chance(1, in: fault == .storeBitFlip ? 15 : 60) else {
+        guard world.has(fault), world.streams.store.chance(1, in: fault == .storeBitFlip ? 15 : 40) else {
             return false
         }
         world.tally[fault] += 1

@@ -69,7 +69,7 @@ final class TierWorkload {
 
     /// In the end every tier is on.
     private func switchTiers() {
-        world.after(world.streams.store.span(.seconds(1), .seconds(world.isDisturbed ? 12 : 2))) { [weak self] in
+        world.after(world.streams.store.span(.seconds(1), .seconds(world.isDisturbed ? 8 : 2))) { [weak self] in
             guard let self else { return }
             for topic in topics {
                 let isTiered = scene.image.tier(of: topic.id) != nil

@@ -93,8 +93,7 @@ extension Fault {
         switch self {
         case .loss, .duplication, .buggify: 100
         case .halfOpen, .fullDisk, .synchronizeError, .inputOutputError, .bitRot, .misdirectedWrite, .reassignment: 5
-        case .shortenedFile, .storeOutage: 1
-        case .storeLostAnswer, .storeLateWrite, .storeBitFlip: 5
+        case .shortenedFile, .storeOutage, .storeLostAnswer, .storeLateWrite, .storeBitFlip: 1
         default: 20
         }
     }

@@ -58,8 +58,8 @@ package struct SwarmOptions: Sendable {
             workloads.subtract([.compaction, .trimming, .tier])
         }
         guard self.scene == .brokers, workloads.contains(.tier) else { return }
-        // A second of such a run costs more, and its end takes longer.
-        disturbed /= 2
+        // A tier grows only while the cluster works for seconds at a time, which makes a second of the run dearer.
+        (disturbed, faultInterval) = (disturbed / 2, max(2 * faultInterval, .seconds(6)))
         faults.formUnion(Set(Fault.ofStore.filter { _ in entropy.chance(2, in: 3) || hasAll }).subtracting(excluded))
     }
 }

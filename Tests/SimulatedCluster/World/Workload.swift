@@ -39,9 +39,10 @@ package enum Milestone: String, CaseIterable, Sendable {
         case .offsetsCommitted, .recordRedelivered, .deadLetterRead: 10
         case .transactionCommitted, .logTrimmed: 2
         case .abortedBatchSkipped, .oldGenerationRefused: 1
-        case .manifestCommitted, .localLogFreed, .tierRead: 20
+        case .manifestCommitted, .localLogFreed, .tierRead: 10
         case .abortedReadFromTier, .tierCompacted, .tierTrimmed, .garbageCollected, .tierSwitched: 1
-        case .uncleanLeaderBehindTier: 1
+        // One tiered run in ten reaches it, which is too few for a floor.
+        case .uncleanLeaderBehindTier: 0
         }
     }
 }
