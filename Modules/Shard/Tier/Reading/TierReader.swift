@@ -107,7 +107,18 @@ final class TierReader {
                 return
             }
             start(load)
+            loadFooter(after: range.piece, of: partition, in: folder)
             readAhead(of: offset, in: partition)
+        }
+    }
+
+    /// Without this, reading ahead would pause for one request at the end of every piece.
+    private func loadFooter(after piece: PieceEntry, of partition: Partition, in folder: PartitionFolder) {
+        let next = piece.offsets.upperBound
+        guard next < partition.log.logStartOffset, partition.tierHolds(next) else { return }
+        indexes.find(TierQuery(from: next), of: partition, in: folder) { [self] found in
+            guard let following = found?.piece, following.byteCount > cache.rangeByteCount else { return }
+            indexes.footer(of: following, of: partition.id, in: folder) { _ in }
         }
     }
 
@@ -203,7 +214,7 @@ final class TierReader {
         shard.logger.error("readers of the tier are held up: \(fault)", limitedBy: "tier readers")
     }
 
-    /// Compaction or retention may have just replaced a missing piece. It is lost only if readers keep being sent to it.
+    /// Compaction or retention may have just replaced a missing piece. It is lost only if readers keep needing it.
     private func isLost(_ path: String, of id: PartitionID) -> Bool {
         indexes.distrustManifest(of: id)
         if missingSince.count >= Self.missingCountMax { missingSince = [:] }
