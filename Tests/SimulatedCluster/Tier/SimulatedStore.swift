@@ -11,7 +11,7 @@ final class SimulatedStore {
     private static let pageCount = 20
 
     private let world: World
-    private let latency: Nanoseconds
+    private let disturbedLatency: Nanoseconds
     private(set) var objects: [String: SharedBytes] = [:]
     /// PUTs and DELETEs that have yet to take effect.
     private(set) var lateWriteCount = 0
@@ -21,8 +21,11 @@ final class SimulatedStore {
 
     init(world: World) {
         self.world = world
-        latency = .milliseconds(world.streams.store.pick([1, 10, 40]))
+        disturbedLatency = .milliseconds(world.streams.store.pick([1, 10, 40]))
     }
+
+    /// A slow store would need most of the time for recovery to compact hundreds of tiny pieces.
+    private var latency: Nanoseconds { world.isDisturbed ? disturbedLatency : .milliseconds(1) }
 
     func beginOutage() {
         let span = world.streams.store.span(.milliseconds(100), world.options.faultInterval / 3)
