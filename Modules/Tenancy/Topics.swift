@@ -190,6 +190,11 @@ extension Draft {
         if let classification = edit.classification { topic.classification = classification }
         if let fields = edit.maskedFields { topic.maskedFields = try Self.checked(masks: fields) }
         try Self.check(settings: edit.settings, of: topic.tenant)
+        // Switching a tier off needs this consent. It deletes the history at once, and nothing restores that.
+        let consent = "remote.log.delete.on.disable"
+        if edit.settings[consent]?.lowercased().contains("true") == true, topic.settings[consent] != "true" {
+            _ = try ownedTopic(name, in: environment, for: account, as: .admin)
+        }
         if edit.partitionCount != nil || !edit.settings.isEmpty {
             topic.partitionCount = edit.partitionCount ?? topic.partitionCount
             topic.settings.merge(edit.settings) { $1 }

@@ -137,7 +137,8 @@ def test_a_team_restores_its_own_deleted_topic_and_nobody_else_does(portal):
     schemas = f"topics/{topic}/schemas/value/versions"
     schema = answered(team.account.post(schemas, {"schema": '"string"'}), 201)
     team.grant(reader.application("daily"), topic)
-    written = fill(portal, job, topic)
+    written = fill(portal, job, topic, 99) + [b"the deletion uploads this"]
+    assert not job.write(topic, [{"value": written[-1]}])
     assert team.account.call("DELETE", f"topics/{topic}").ok
     (deleted,) = tool(portal, team.account, "topic", "deleted")["topics"]
     assert (deleted["name"], deleted["deletedBy"]) == (topic, team.account.email) and deleted["sizeBytes"] > 100_000

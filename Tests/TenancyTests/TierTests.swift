@@ -17,6 +17,17 @@ struct TierTests {
         #expect(throws: TenancyRefusal.self) { try KeepForEver.applying(true, to: ["retention.bytes": "9"]) }
     }
 
+    @Test("only an administrator consents to the loss of a tier")
+    func switchingOff() throws {
+        var (world, edit) = (try TenancyWorld.provisioned(), TopicEdit())
+        edit.settings = ["remote.storage.enable": "false", "remote.log.delete.on.disable": "TRUE"]
+        let (developer, admin) = (try world.account(.developer), try world.account(.admin))
+        #expect(throws: TenancyRefusal.forbidden(needs: "the role 'admin' in tenant 'pay'")) {
+            try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: developer) }
+        }
+        _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
+    }
+
     @Test("a deleted topic goes back to the team that owned it, whatever its name says")
     func adoptedTopic() throws {
         var world = try TenancyWorld.provisioned()

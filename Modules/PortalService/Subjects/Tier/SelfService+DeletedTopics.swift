@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+internal import AdminClient
 internal import AdminProtocol
 package import PortalAPI
 internal import Primitives
@@ -84,7 +85,7 @@ extension SelfService {
         }
     }
 
-    /// What a restore would need of a topic that is about to be deleted.
+    /// Uploads the newest records of a topic that is about to be deleted, and returns what else a restore would need.
     func remains(
         of name: String, in place: String, for account: Account
     ) async throws -> (mayBeTiered: Bool, schemas: String?) {
@@ -99,6 +100,8 @@ extension SelfService {
             // The deletion is noted for later, as for any topic whose cluster is away.
             return (true, nil)
         }
+        // Only what is in the store comes back. A store that fails must not prevent the deletion, and the page says so.
+        _ = try? await environment.within(.seconds(8)) { try await environment.admin.flushTier(of: name) }
         // A restore finds the row by the topic's id, which the row of a new topic may still lack.
         if topic.topicID == nil { try await lookAgain(at: name, in: environment) }
         return (true, try await environment.schemas(of: name))

@@ -145,7 +145,7 @@ extension PortalPages {
         if let time = view.live?.tier?.restorableMilliseconds, time > 0 {
             loss =
                 "All its records and schemas are gone for everybody. For \(RetentionText.text(milliseconds: time)) you "
-                + "can restore its schemas and the records that are in the object store, but not the newest ones."
+                + "can restore them from the object store, except records that cannot be uploaded within seconds."
         }
         return ActionView(
             csrf: visit.session.csrfToken, does: "Delete the topic", consequence: "\(loss) \(outlook)",
