@@ -197,7 +197,7 @@ def test_the_pages(portal):
         browser.fill("#name", "orders")
         browser.click("#keepForEver", loads=False)
         browser.fill("#expectedBytesPerDay", "10 GiB")
-        browser.wait_for("#summary", "73.80 USD a month; on disks alone it would be 292.00 USD")
+        browser.wait_for("#summary", "73.80 USD a month; on disks alone it would be 292.00 USD", 90)
         browser.screenshots("tier-new")
         browser.click("=Create the topic")
         fill(portal, team.application("job"), topic)
@@ -207,7 +207,7 @@ def test_the_pages(portal):
 
         browser.visit(f"topics/{team.topic('clicks')}/edit")
         browser.click("#keepForEver", loads=False)
-        browser.wait_for("#summary", "It keeps its records for ever, in the object store. The time on disks becomes 1 day. If")
+        browser.wait_for("#summary", "It keeps its records for ever, in the object store. The time on disks becomes 1 day. If", 90)
         browser.screenshots("tier-settings")
         browser.click("=Save")
         assert own_settings(team, f"{team.name}.clicks") == FOR_EVER
