@@ -139,7 +139,11 @@ def read_from(connection, topic, partition, offset, recorder):
     if error:
         return offset, False
     while offset < end:
-        answer = cluster_wire.fetch(connection, topic, partition, offset)
+        try:
+            answer = cluster_wire.fetch(connection, topic, partition, offset)
+        except (OSError, AssertionError):
+            # The next connection must go on from here, or the records before would be noted twice.
+            return offset, False
         if answer.error:
             return offset, False
         batches = [batch for batch in cluster_wire.batches(answer.content) if batch.last >= offset]
