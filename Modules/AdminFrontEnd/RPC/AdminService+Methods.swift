@@ -115,8 +115,8 @@ extension AdminService {
         }
         methods.on(Admin.tierCheck, .cluster(.alter)) { [self] request, _ in try await tierCheck(request) }
         methods.on(Admin.tierVerify, .cluster(.alter)) { [self] request, _ in try await tierVerify(request) }
-        // The rules of a deleted topic are gone, and its name may be somebody else's. So rights on a name cannot tell
-        // who may have the records.
+        // The caller needs alter on the cluster, because a deleted topic's rules are gone and another tenant may own
+        // its name by now.
         methods.on(Admin.restorableList, .cluster(.alter)) { [self] request, _ in try await restorableList(request) }
         methods.on(Admin.tierPurge, .cluster(.alter)) { [self] request, _ in try await tierPurge(request) }
         let restoration = AccessNeeds<Admin.TopicRestoreRequest> {
