@@ -12,6 +12,10 @@ import tempfile
 import time
 from pathlib import Path
 
+FLAGS = [
+    "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars", "--remote-debugging-pipe",
+    # Otherwise a page that has loaded drops clicks and keys until it is painted, which takes long on a busy machine.
+    "--allow-pre-commit-input", "--disable-features=PaintHolding"]
 KEYS = {"Tab": 9, "Enter": 13, "Escape": 27, "Space": 32, "ArrowRight": 39}
 WIDE, NARROW = 1280, 400
 # All rules of axe-core run once. The second look, in the other size and scheme, needs only those about colours.
@@ -26,21 +30,13 @@ class Browser:
 
     def __init__(self, scripts=True):
         self.profile = tempfile.mkdtemp(prefix="myelin-browser-")
-        (to_browser, self.commands), (self.answers, from_browser) = os.pipe(), os.pipe()
-
-        def connect():
-            # Chromium reads commands from 3 and answers on 4.
-            high = [os.dup2(to_browser, 103), os.dup2(from_browser, 104)]
-            os.dup2(high[0], 3)
-            os.dup2(high[1], 4)
-
-        self.process = subprocess.Popen(
-            ["chromium-headless-shell", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--hide-scrollbars",
-             "--remote-debugging-pipe", f"--user-data-dir={self.profile}", "about:blank"],
-            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, close_fds=False,
-            preexec_fn=connect, process_group=0)
-        os.close(to_browser)
-        os.close(from_browser)
+        self.log = Path(self.profile, "output.log")
+        with self.log.open("wb") as log:
+            # Chromium reads commands from descriptor 3, and answers on 4.
+            self.process = subprocess.Popen(
+                ["sh", "-c", 'exec "$@" 3<&0 4>&1 </dev/null >&2', "sh", "chromium-headless-shell", *FLAGS,
+                 f"--user-data-dir={self.profile}", "about:blank"],
+                stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log, process_group=0)
         self.buffer, self.number, self.session, self.loaded, self.errors = b"", 0, None, False, []
         page = next(one for one in self.call("Target.getTargets")["targetInfos"] if one["type"] == "page")
         self.session = self.call("Target.attachToTarget", targetId=page["targetId"], flatten=True)["sessionId"]
@@ -53,8 +49,8 @@ class Browser:
     def close(self):
         os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
-        os.close(self.commands)
-        os.close(self.answers)
+        self.process.stdin.close()
+        self.process.stdout.close()
         shutil.rmtree(self.profile, ignore_errors=True)
 
     def call(self, method, **parameters):
@@ -62,7 +58,8 @@ class Browser:
         message = {"id": self.number, "method": method, "params": parameters}
         if self.session:
             message["sessionId"] = self.session
-        os.write(self.commands, json.dumps(message).encode() + b"\0")
+        self.process.stdin.write(json.dumps(message).encode() + b"\0")
+        self.process.stdin.flush()
         while True:
             answer = self._read()
             if answer.get("id") == self.number:
@@ -71,8 +68,8 @@ class Browser:
 
     def _read(self):
         while b"\0" not in self.buffer:
-            part = os.read(self.answers, 1 << 20)
-            assert part, "the browser has ended"
+            part = self.process.stdout.read1(1 << 20)
+            assert part, f"the browser has ended:\n{self.log.read_text(errors='replace')[-2000:]}"
             self.buffer += part
         message, self.buffer = self.buffer.split(b"\0", 1)
         message = json.loads(message)
