@@ -30,9 +30,9 @@ public struct BoundedStore: ObjectStore {
         writes = Lane(countMax: limits.writeCountMax, limits)
     }
 
-    public func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
-        try await writes.run("writing \(name)", byteCount: parts.reduce(0) { $0 + $1.count }) {
-            () throws(ObjectStoreFault) in try await store.put(name, parts)
+    public func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
+        try await writes.run("writing \(name)", byteCount: object.count) {
+            () throws(ObjectStoreFault) in try await store.put(name, object)
         }
     }
 

@@ -21,13 +21,13 @@ public final class FolderStore: ObjectStore {
     /// The folder is made with the first object.
     public init(at root: String) { self.root = root }
 
-    public func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
+    public func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
         let path = path(of: name)
         try await run(on: writes) { [self] () throws(ObjectStoreFault) in
             if !hasSeenMarker.load(ordering: .relaxed) { try Self.makeFolder("\(root)/\(Self.marker)") }
             try Self.makeFolder(Self.parent(of: path))
             do throws(ObjectStoreFault) {
-                try Self.write(parts, to: path + Self.unfinished)
+                try Self.write(object.parts, to: path + Self.unfinished)
                 try Self.check(unsafe rename(path + Self.unfinished, path), "renamed", path)
             } catch {
                 unsafe unlink(path + Self.unfinished)

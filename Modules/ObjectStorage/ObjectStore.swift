@@ -8,8 +8,7 @@ public import Primitives
 /// - SeeAlso: docs/operations/object-store.md
 public protocol ObjectStore: Sendable {
     /// Returns once the object is durable. After a fault it may still appear, whole, at any later time.
-    /// - Parameter parts: The object's bytes in order.
-    func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault)
+    func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault)
 
     /// Exactly the bytes of `range`. They are not checked, so the caller needs checksums of its own.
     /// - Parameter range: Nil for the whole object, which may have `wholeByteCountMax` bytes.

@@ -16,63 +16,84 @@ public struct PieceBuilder: Sendable {
 
     private var blocks: [PieceBlock] = []
     /// The bytes of each of `blocks`.
-    private var parts: [SharedBytes] = []
+    private var object: ChecksummedBytes = []
     /// The batches after the last block. They still share the caller's memory.
     private var loose: [SharedBytes] = []
     private var looseTimestamp = Timestamp.none
 
     public init() {}
 
-    private var blocksByteCount: Int { blocks.last?.positions.upperBound ?? 0 }
-
     /// Adds a batch that the caller has verified.
     ///
     /// - Precondition: The batch begins where the previous one ends.
     public mutating func append(_ batch: Batch) {
-        let header = batch.header
+        if !fitsBlock(batch) { endBlock() }
+        loose.append(batch.bytes)
+        count(batch.header)
+    }
+
+    private func fitsBlock(_ batch: Batch) -> Bool {
+        byteCount - object.count + batch.bytes.count <= Self.blockByteCountMax
+    }
+
+    private mutating func count(_ header: BatchHeader) {
         let expected = offsets?.upperBound ?? header.baseOffset
         precondition(header.baseOffset == expected, "a batch at \(header.baseOffset) after \(expected)")
-        if byteCount - blocksByteCount + batch.bytes.count > Self.blockByteCountMax { endBlock() }
-        loose.append(batch.bytes)
-        byteCount += batch.bytes.count
+        byteCount += header.totalByteCount
         offsets = (offsets?.lowerBound ?? expected)..<header.nextOffset
         if !header.isControl, !header.isEmpty { looseTimestamp = max(looseTimestamp, header.maxTimestamp) }
     }
 
-    /// Copies the batches of a verified read from a log, as long as they end at or before `end` and keep the piece
-    /// within `byteCountMax`. The piece's first batch may have any size.
+    /// Adds the batches of a verified read from a log, as long as they end at or before `end` and keep the piece
+    /// within `byteCountMax`. The piece's first batch may have any size. The blocks share `bytes`.
     ///
     /// - Parameter start: Where the read began. Replicas compact differently, so a filler may reach back into the piece
     ///   that an earlier leader has made; it is cut.
-    /// - Returns: Whether all batches were copied.
+    /// - Returns: Whether all batches were added.
     public mutating func append(_ bytes: SharedBytes, from start: Offset, to end: Offset, byteCountMax: Int) -> Bool {
-        // The disk has few buffers for reads, so the builder keeps none of them.
-        defer { endBlock() }
+        endBlock()
         var batches = Batches(bytes)
-        while var batch = try? batches.next() {
-            let header = batch.header
-            if header.isFiller, header.baseOffset < start {
-                batch = .filler(start..<header.nextOffset, leaderEpoch: header.partitionLeaderEpoch)
-            }
-            guard header.nextOffset <= end, byteCount == 0 || byteCount + batch.bytes.count <= byteCountMax else {
-                return false
-            }
-            append(batch)
+        // The positions in `bytes` of the batches after the last block.
+        var run = 0..<0
+        func endRun() {
+            addBlock(bytes.slice(from: run.lowerBound, count: run.count))
+            run = run.upperBound..<run.upperBound
         }
-        return batches.position == bytes.count
+        while let batch = try? batches.next() {
+            let header = batch.header
+            guard header.nextOffset <= end, byteCount == 0 || byteCount + batch.bytes.count <= byteCountMax else {
+                break
+            }
+            if header.isFiller, header.baseOffset < start {
+                append(.filler(start..<header.nextOffset, leaderEpoch: header.partitionLeaderEpoch))
+                endBlock()
+                run = batches.position..<batches.position
+            } else {
+                if !fitsBlock(batch) { endRun() }
+                count(header)
+                run = run.lowerBound..<batches.position
+            }
+        }
+        endRun()
+        return run.upperBound == bytes.count
     }
 
-    /// Copies the batches after the last block into a new one, so that the builder shares no memory with its caller.
+    /// Copies the batches after the last block into a new one, so that the builder no longer shares their memory.
     mutating func endBlock() {
-        guard let offsets, !loose.isEmpty else { return }
-        let positions = blocksByteCount..<byteCount
-        let bytes = SharedBytes(joining: loose, count: positions.count)
+        guard !loose.isEmpty else { return }
+        addBlock(SharedBytes(joining: loose))
+        loose.removeAll(keepingCapacity: true)
+    }
+
+    /// - Parameter bytes: All batches that have been counted since the last block.
+    private mutating func addBlock(_ bytes: SharedBytes) {
+        guard let offsets, !bytes.isEmpty else { return }
+        let positions = object.count..<byteCount
+        precondition(bytes.count == positions.count, "\(bytes.count) bytes for a block of \(positions.count)")
         blocks.append(
             PieceBlock(
                 offsets: (blocks.last?.offsets.upperBound ?? offsets.lowerBound)..<offsets.upperBound,
-                positions: positions, largestTimestamp: looseTimestamp, checksum: CRC32C.checksum(of: bytes)))
-        parts.append(bytes)
-        loose.removeAll(keepingCapacity: true)
+                positions: positions, largestTimestamp: looseTimestamp, checksum: object.append(bytes)))
         looseTimestamp = .none
     }
 
@@ -81,7 +102,7 @@ public struct PieceBuilder: Sendable {
     /// - Parameter name: Has the piece's first offset.
     public mutating func finish(
         as name: ObjectName, aborted: [AbortedTransaction], at now: Timestamp
-    ) -> (entry: PieceEntry, parts: [SharedBytes]) {
+    ) -> (entry: PieceEntry, object: ChecksummedBytes) {
         endBlock()
         guard let offsets, name.kind == .piece, name.offset == offsets.lowerBound else {
             preconditionFailure("\(name) does not name a piece of \(blocks.count) blocks")
@@ -91,20 +112,7 @@ public struct PieceBuilder: Sendable {
         let entry = PieceEntry(
             name: name, offsets: offsets, byteCount: byteCount, footerByteCount: footer.count,
             largestTimestamp: blocks.reduce(.none) { max($0, $1.largestTimestamp) }, storedAt: now)
-        return (entry, parts + [footer])
-    }
-}
-
-extension SharedBytes {
-    /// - Parameter count: The sum of the parts' sizes.
-    fileprivate init(joining parts: [SharedBytes], count: Int) {
-        unsafe self.init(count: count) { target in
-            var position = 0
-            for part in parts {
-                let place = unsafe UnsafeMutableRawBufferPointer(rebasing: target[position..<position + part.count])
-                unsafe part.withUnsafeBytes { unsafe place.copyMemory(from: $0) }
-                position += part.count
-            }
-        }
+        object.append(footer)
+        return (entry, object)
     }
 }

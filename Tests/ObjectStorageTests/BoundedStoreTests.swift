@@ -11,8 +11,8 @@ struct BoundedStoreTests {
         private(set) var byteCounts: [Int] = []
         private var held: [CheckedContinuation<Void, Never>]? = []
 
-        func put(_ name: String, _ parts: [SharedBytes]) async {
-            byteCounts.append(parts[0].count)
+        func put(_ name: String, _ object: ChecksummedBytes) async {
+            byteCounts.append(object.count)
             if held != nil { await withCheckedContinuation { held?.append($0) } }
         }
 

@@ -34,7 +34,8 @@ private struct Samples {
         let pages = draft.seal(pieceCountMax: 2) { name(.page, at: $0.rawValue) }
         (piece, manifest) = (built.entry, draft.manifest)
         bytes = [
-            .piece: joined(built.parts), .page: pages[0].bytes, .manifest: manifest.encoded(as: Self.manifestName),
+            .piece: joined(built.object.parts), .page: pages[0].bytes,
+            .manifest: manifest.encoded(as: Self.manifestName),
         ]
     }
 
@@ -112,7 +113,7 @@ struct FormatTests {
     func blocks() throws {
         let batches = (0..<9).map { batch(at: $0, time: 100 - $0, valueByteCount: $0 == 0 ? 300 << 10 : 100 << 10) }
         let log = joined(batches.map(\.bytes))
-        func build(to end: Int64, byteCountMax: Int) -> (entry: PieceEntry, parts: [SharedBytes]) {
+        func build(to end: Int64, byteCountMax: Int) -> (entry: PieceEntry, object: ChecksummedBytes) {
             var builder = PieceBuilder()
             let hasRoom = builder.append(log, from: .zero, to: Offset(end), byteCountMax: byteCountMax)
             #expect(!hasRoom)
@@ -121,8 +122,9 @@ struct FormatTests {
         #expect(build(to: 9, byteCountMax: 1).entry.offsets.upperBound == Offset(1))
         #expect(build(to: 9, byteCountMax: 550 << 10).entry.offsets.upperBound == Offset(3))
 
-        let (piece, parts) = build(to: 6, byteCountMax: .max)
-        let footer = try PieceFooter(decoding: parts[parts.count - 1], of: piece)
+        let (piece, object) = build(to: 6, byteCountMax: .max)
+        #expect(object.checksum == CRC32C.checksum(of: joined(object.parts)))
+        let footer = try PieceFooter(verifying: joined(object.parts), of: piece)
         #expect(footer.blocks.map(\.offsets.upperBound.rawValue) == [1, 3, 5, 6])
         #expect(footer.blocks.map(\.largestTimestamp.rawValue) == [100, 99, 97, 95])
         for block in footer.blocks {
@@ -131,12 +133,14 @@ struct FormatTests {
     }
 
     @Test("a filler that reaches back into the previous piece is cut")
-    func filler() {
+    func filler() throws {
         let filler = Batch.filler(Offset(2)..<Offset(8), leaderEpoch: LeaderEpoch(3))
         var builder = PieceBuilder()
         _ = builder.append(
             joined([filler.bytes, batch(at: 8).bytes]), from: Offset(5), to: Offset(9), byteCountMax: .max)
-        #expect(builder.offsets == Offset(5)..<Offset(9))
+        let (piece, object) = builder.finish(as: name(.piece, at: 5), aborted: [], at: .none)
+        let footer = try PieceFooter(verifying: joined(object.parts), of: piece)
+        #expect(footer.blocks.map(\.offsets) == [Offset(5)..<Offset(8), Offset(8)..<Offset(9)])
     }
 
     @Test("paths are as documented, sort by epoch and sequence, and no other text is taken for one")

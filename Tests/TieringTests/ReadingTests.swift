@@ -24,7 +24,7 @@ private struct SamplePiece {
             producerID: ProducerID(9), firstOffset: Offset(4), lastOffset: Offset(6), lastStableOffset: Offset(7))
         let name = ObjectName(.piece, epoch: LeaderEpoch(1), sequence: 1, offset: .zero, nonce: 1)
         let made = piece.finish(as: name, aborted: [aborted], at: Timestamp(0))
-        (entry, bytes) = (made.entry, made.parts.flatMap(\.array))
+        (entry, bytes) = (made.entry, made.object.parts.flatMap(\.array))
         footer = try PieceFooter(decoding: SharedBytes(Array(bytes[entry.footerPositions])), of: entry)
     }
 

@@ -73,8 +73,8 @@ private struct CompactedTier {
         var builder = builder
         let offset = builder.offsets?.lowerBound ?? .zero
         let name = ObjectName(.piece, epoch: LeaderEpoch(0), sequence: 1, offset: offset, nonce: entropy.next())
-        let (piece, parts) = builder.finish(as: name, aborted: aborted, at: time)
-        objects[name] = SharedBytes(parts.flatMap(\.array))
+        let (piece, object) = builder.finish(as: name, aborted: aborted, at: time)
+        objects[name] = joined(object.parts)
         return piece
     }
 

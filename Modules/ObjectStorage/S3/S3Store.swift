@@ -42,9 +42,9 @@ public actor S3Store: ObjectStore {
 
     static func domain(of region: String) -> String { "\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")" }
 
-    public nonisolated func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
-        let header = try await checkedChecksum().header(for: parts)
-        try await send("PUT", name, headers: header, body: parts).require([200])
+    public nonisolated func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
+        let header = try await checkedChecksum().header(for: object)
+        try await send("PUT", name, headers: header, body: object.parts).require([200])
     }
 
     public nonisolated func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {

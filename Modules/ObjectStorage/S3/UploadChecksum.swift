@@ -10,16 +10,14 @@ enum UploadChecksum {
     /// Every server knows it, and it costs 1.7 processor seconds a GiB.
     case md5
 
-    func header(for parts: [SharedBytes]) -> [String: String] {
+    func header(for object: ChecksummedBytes) -> [String: String] {
         switch self {
         case .crc32c:
-            var crc = CRC32C()
-            for part in parts { crc.update(part) }
-            let bytes = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: crc.value >> $0) }
+            let bytes = [24, 16, 8, 0].map { UInt8(truncatingIfNeeded: object.checksum >> $0) }
             return ["x-amz-checksum-crc32c": Base64.encode(bytes)]
         case .md5:
             let digest = Digest(.md5)
-            for part in parts { digest.add(part.array) }
+            for part in object.parts { digest.add(part.array) }
             return ["content-md5": Base64.encode(digest.finish())]
         }
     }

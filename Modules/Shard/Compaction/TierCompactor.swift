@@ -102,7 +102,7 @@ final class TierCompactor {
     private func store(_ builder: PieceBuilder, at storedAt: Timestamp, for job: Job) {
         var builder = builder
         let name = leader.nameForPiece(at: builder.offsets?.lowerBound ?? .zero)
-        let (piece, parts) = builder.finish(as: name, aborted: [], at: storedAt)
+        let (piece, object) = builder.finish(as: name, aborted: [], at: storedAt)
         let stored = then { [self] (_: Void) in
             unswapped += unchanged + [piece]
             (unchanged, newPieceCount) = ([], newPieceCount + 1)
@@ -111,7 +111,7 @@ final class TierCompactor {
                 swap(cleaning: cleanedOffset) { [self] in advance(job) }
             }
         }
-        leader.store.put(leader.folder.path(of: name), parts) { stored($0.mapError(TierFault.store)) }
+        leader.store.put(leader.folder.path(of: name), object) { stored($0.mapError(TierFault.store)) }
     }
 
     private func swap(cleaning offset: Offset, _ body: @escaping () -> Void) {

@@ -16,8 +16,8 @@ extension ShardSet {
 private struct AwaitedStore: ObjectStore {
     let shards: ShardSet
 
-    func put(_ name: String, _ parts: [SharedBytes]) async throws(ObjectStoreFault) {
-        _ = try await send(.put(name, parts))
+    func put(_ name: String, _ object: ChecksummedBytes) async throws(ObjectStoreFault) {
+        _ = try await send(.put(name, object))
     }
 
     func get(_ name: String, _ range: Range<Int>?) async throws(ObjectStoreFault) -> SharedBytes {

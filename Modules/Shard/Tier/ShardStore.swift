@@ -32,10 +32,10 @@ package struct ShardStore {
     /// The same on all shards; nil while the store works, or is not used. Reading it sends no request.
     package var outage: StoreOutage? { node.health.withLock { $0 }.outage(at: shard.wallClock) }
 
-    /// - Parameter parts: The object's bytes in order. They are not copied.
-    package func put(_ name: String, _ parts: [SharedBytes], reply: @escaping (Result<Void, ObjectStoreFault>) -> Void)
-    {
-        send(.put(name, parts)) { reply($0.map { _ in }) }
+    package func put(
+        _ name: String, _ object: ChecksummedBytes, reply: @escaping (Result<Void, ObjectStoreFault>) -> Void
+    ) {
+        send(.put(name, object)) { reply($0.map { _ in }) }
     }
 
     /// - Parameter range: Nil for the whole object.

@@ -18,7 +18,7 @@ package protocol StoreWorker: Sendable {
 
 /// A call of `ObjectStore`, which says what each means.
 package enum StoreRequest: Sendable {
-    case put(String, [SharedBytes])
+    case put(String, ChecksummedBytes)
     case get(String, Range<Int>?)
     case list(prefix: String, after: String?)
     case delete(String)
@@ -36,8 +36,8 @@ package enum StoreRequest: Sendable {
     }
 
     var uploadByteCount: Int {
-        guard case .put(_, let parts) = self else { return 0 }
-        return parts.reduce(0) { $0 + $1.count }
+        guard case .put(_, let object) = self else { return 0 }
+        return object.count
     }
 }
 

@@ -36,7 +36,7 @@ package final class TaskStoreWorker: StoreWorker {
     private func outcome(of request: StoreRequest) async -> StoreOutcome {
         do {
             switch request {
-            case .put(let name, let parts): try await store.put(name, parts)
+            case .put(let name, let object): try await store.put(name, object)
             case .delete(let name): try await store.delete(name)
             case .get(let name, let range): return .success(StoreAnswer(bytes: try await store.get(name, range)))
             case .list(let prefix, let last):

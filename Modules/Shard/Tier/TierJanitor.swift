@@ -106,15 +106,11 @@ final class TierJanitor {
     private func delete(_ names: ArraySlice<String>, in store: ShardStore, then done: @escaping (Bool) -> Void) {
         guard !names.isEmpty else { return done(true) }
         let batch = names.prefix(Self.deletionCountMax)
-        var (waitingCount, hasFailed) = (batch.count, false)
-        for name in batch {
-            store.delete(name) { [self] result in
-                if case .failure = result { hasFailed = true }
-                waitingCount -= 1
-                guard waitingCount == 0 else { return }
-                if hasFailed { done(false) } else { delete(names.dropFirst(batch.count), in: store, then: done) }
-            }
+        let gathered = Gathering<Result<Void, ObjectStoreFault>>(count: batch.count) { [self] results in
+            for case .failure in results { return done(false) }
+            delete(names.dropFirst(batch.count), in: store, then: done)
         }
+        for (place, name) in batch.enumerated() { store.delete(name) { gathered.set($0, at: place) } }
     }
 }
 

@@ -104,7 +104,8 @@ private final class PieceUpload {
 
     func read() {
         let (from, end) = (next, plan.offsets.upperBound)
-        let byteCountMax = min(plan.pieceByteCount, BrokerShard.coldByteCountMax)
+        // One block stays in the processor's cache while it is checked, and holds up the shard's clients only briefly.
+        let byteCountMax = min(plan.pieceByteCount, PieceBuilder.blockByteCountMax)
         shard.readChecked(leader.partition, from: from, byteCountMax: byteCountMax) { [self] result in
             guard let read = value(of: result) else { return }
             let hasRoom = builder.append(read.bytes, from: from, to: end, byteCountMax: plan.pieceByteCount)
@@ -127,16 +128,16 @@ private final class PieceUpload {
         shard.warming(lookUp) { [self] result in
             guard let aborted = value(of: result) else { return }
             let name = leader.newName(.piece, at: offsets.lowerBound)
-            let (entry, parts) = builder.finish(as: name, aborted: aborted, at: shard.wallClock)
+            let (entry, object) = builder.finish(as: name, aborted: aborted, at: shard.wallClock)
             pieces.append(entry)
-            put(parts, as: name)
+            put(object, as: name)
             if pieces.count < plan.pieceCount, next < plan.offsets.upperBound { read() } else { close(nil) }
         }
     }
 
-    private func put(_ parts: [SharedBytes], as name: ObjectName) {
+    private func put(_ object: ChecksummedBytes, as name: ObjectName) {
         openCount += 1
-        leader.store.put(leader.folder.path(of: name), parts) { [self] result in
+        leader.store.put(leader.folder.path(of: name), object) { [self] result in
             if case .failure(let fault) = result { close(.store(fault)) } else { close(nil) }
         }
     }

@@ -74,7 +74,7 @@ final class SimulatedStore {
 
     private func perform(_ request: StoreRequest) -> StoreOutcome {
         switch request {
-        case .put(let name, let parts): write(SharedBytes(parts.flatMap(\.array)), as: name)
+        case .put(let name, let object): write(SharedBytes(joining: object.parts), as: name)
         case .delete(let name): write(nil, as: name)
         case .get(let name, let range): get(name, range)
         case .list(let prefix, let last): .success(StoreAnswer(objects: list(prefix, after: last ?? "")))
