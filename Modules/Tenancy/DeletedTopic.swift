@@ -63,8 +63,12 @@ extension Draft {
     /// Stores a deleted topic for provisioning from the object store. It gets its owner, description and masks back.
     /// The access of other tenants has ended with the deletion, and stays so.
     ///
-    /// - Parameter folder: Where the cluster has its objects.
-    public mutating func undeleteTopic(_ deleted: DeletedTopic, from folder: TopicID, by account: Account) throws
+    /// - Parameters:
+    ///   - folder: Where the cluster has its objects.
+    ///   - settings: Those that the cluster has kept of it.
+    public mutating func undeleteTopic(
+        _ deleted: DeletedTopic, from folder: TopicID, with settings: [String: String] = [:], by account: Account
+    ) throws
         -> OwnedTopic
     {
         var topic = deleted.entry
@@ -79,10 +83,12 @@ extension Draft {
             throw TenancyRefusal.conflict(
                 namesake.state == .removing
                     ? "topic '\(topic.name)' is still being deleted: try again"
-                    : "there is a topic '\(topic.name)' again: delete it first")
+                    : "there is a topic '\(topic.name)' again: delete it first, or ask an operator to restore "
+                        + "the old one under another name")
         }
-        // The cluster has kept the partitions and settings.
-        (topic.topicID, topic.restoredFolder, topic.partitionCount, topic.settings) = (nil, folder, 0, [:])
+        // The cluster has kept the partitions and settings. The row repeats only those on which access rules depend.
+        let kept = settings.filter { KeepForEver.hasHistory(settings) && KeepForEver.settings[$0.key] != nil }
+        (topic.topicID, topic.restoredFolder, topic.partitionCount, topic.settings) = (nil, folder, 0, kept)
         (topic.createdBy, topic.createdAt) = (account.email, now)
         topic.ask(for: .requested)
         put(topic)

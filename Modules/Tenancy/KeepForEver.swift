@@ -28,6 +28,26 @@ public enum KeepForEver {
         settings[tierSetting]?.lowercased() == "true" && settings[pauseSetting]?.lowercased() != "true"
     }
 
+    /// Whether the object store has records of a topic with these settings that never expire, even if uploads pause.
+    static func hasHistory(_ settings: [String: String]) -> Bool {
+        isUnlimited(settings) && settings[tierSetting]?.lowercased() == "true"
+    }
+
+    /// The first of `changes` that allows switching a tier off, or puts a limit on one that had none. Nothing restores
+    /// the records that are lost by that.
+    static func settingThatEndsHistory(in changes: [String: String], over present: [String: String]) -> String? {
+        changes.sorted(by: <).first { setting, value in
+            func gains(_ word: String) -> Bool {
+                value.lowercased().contains(word) && present[setting]?.lowercased().contains(word) != true
+            }
+            return switch setting {
+            case "remote.log.delete.on.disable": gains("true")
+            case "cleanup.policy": hasHistory(present) && gains("compact")
+            default: hasHistory(present) && !isUnlimited(present.merging([setting: value]) { $1 })
+            }
+        }?.key
+    }
+
     /// The settings to change, with those that the wish stands for.
     ///
     /// - Parameters:

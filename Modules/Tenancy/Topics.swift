@@ -179,8 +179,11 @@ extension Draft {
     }
 
     /// Updates a topic's catalogue details and its desired configuration.
+    ///
+    /// - Parameter live: The settings that the topic has in its cluster, if the caller knows them.
     public mutating func updateTopic(
-        _ name: String, in environment: String, _ edit: TopicEdit, by account: Account
+        _ name: String, in environment: String, _ edit: TopicEdit, over live: [String: String]? = nil,
+        by account: Account
     ) throws -> OwnedTopic {
         var topic = try ownedTopic(name, in: environment, for: account, as: .developer)
         guard topic.state != .removing else { throw TenancyRefusal.conflict("topic '\(name)' is being deleted") }
@@ -190,10 +193,12 @@ extension Draft {
         if let classification = edit.classification { topic.classification = classification }
         if let fields = edit.maskedFields { topic.maskedFields = try Self.checked(masks: fields) }
         try Self.check(settings: edit.settings, of: topic.tenant)
-        // Switching a tier off needs this consent. It deletes the history at once, and nothing restores that.
-        let consent = "remote.log.delete.on.disable"
-        if edit.settings[consent]?.lowercased().contains("true") == true, topic.settings[consent] != "true" {
-            _ = try ownedTopic(name, in: environment, for: account, as: .admin)
+        if let setting = KeepForEver.settingThatEndsHistory(in: edit.settings, over: live ?? topic.settings),
+            try role(of: account, in: topic.tenant) != .admin
+        {
+            throw TenancyRefusal.forbidden(
+                needs: "the role 'admin' in tenant '\(topic.tenant)', because \(setting) would delete records of "
+                    + "'\(name)' from the object store for good")
         }
         if edit.partitionCount != nil || !edit.settings.isEmpty {
             topic.partitionCount = edit.partitionCount ?? topic.partitionCount

@@ -9,6 +9,7 @@ import urllib.request
 import pytest
 from cluster import Cluster
 from confluent_kafka import KafkaError
+from confluent_kafka.admin import AdminClient, AlterConfigOpType, ConfigEntry, ConfigResource
 from portal import Portal
 from tenant_clients import Team, answered, until
 from visitor import Visitor
@@ -160,6 +161,33 @@ def test_a_team_restores_its_own_deleted_topic_and_nobody_else_does(portal):
     assert not job.write(topic, [{"value": "x"}])
     until(lambda: team.get(f"topics/{topic}/completeness")["written"] == 1)
     assert team.get(f"topics/{topic}/completeness")["uncounted"] == 0
+
+
+def test_neither_a_developer_nor_a_key_shortens_what_is_kept_for_ever(portal):
+    team, developer = Team(portal, "shop"), portal.account()
+    assert team.account.call("PUT", f"tenants/{team.name}/members/{developer.email}", {"role": "developer"}).ok
+    kept, restored, job = team.topic("kept"), team.topic("restored", keepForEver=True), team.application("job")
+    fill(portal, job, restored, 1)
+    assert team.account.call("DELETE", f"topics/{restored}").ok
+    assert "'admin'" in answered(developer.post(f"topics/{restored}/undelete"), 403)["detail"]
+    assert team.account.post(f"topics/{restored}/undelete").ok
+    answered(developer.call("PATCH", f"topics/{kept}", {"keepForEver": True}))
+    admin, shorter = AdminClient(job.config), {"settings": {"retention.ms": "2d"}}
+
+    def refusal_of_key(topic):
+        entry = ConfigEntry("retention.ms", "259200000", incremental_operation=AlterConfigOpType.SET)
+        (change,) = admin.incremental_alter_configs([ConfigResource("topic", topic, incremental_configs=[entry])]).values()
+        return change.exception(60)
+
+    for topic in (kept, restored):
+        assert "retention.ms would delete" in answered(developer.call("PATCH", f"topics/{topic}", shorter), 403)["detail"]
+        assert refusal_of_key(topic).args[0].code() == KafkaError.TOPIC_AUTHORIZATION_FAILED
+        answered(team.account.call("PATCH", f"topics/{topic}", shorter))
+        assert refusal_of_key(topic) is None
+
+    # The portal's row does not know what an operator has set.
+    portal.node.myelin("topic", "alter", kept, "--set", "retention.ms=-1")
+    answered(developer.call("PATCH", f"topics/{kept}", shorter), 403)
 
 
 def test_a_later_team_of_the_same_name_gets_nothing(portal):

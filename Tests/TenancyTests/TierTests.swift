@@ -17,14 +17,24 @@ struct TierTests {
         #expect(throws: TenancyRefusal.self) { try KeepForEver.applying(true, to: ["retention.bytes": "9"]) }
     }
 
-    @Test("only an administrator consents to the loss of a tier")
-    func switchingOff() throws {
+    @Test(
+        "only an administrator consents to the loss of what is kept for ever",
+        arguments: [
+            ["remote.storage.enable": "false", "remote.log.delete.on.disable": "TRUE"], ["retention.ms": "1000"],
+            ["retention.ms": ""], ["retention.bytes": "1"], ["cleanup.policy": "delete,compact"],
+        ])
+    func losingHistory(settings: [String: String]) throws {
         var (world, edit) = (try TenancyWorld.provisioned(), TopicEdit())
-        edit.settings = ["remote.storage.enable": "false", "remote.log.delete.on.disable": "TRUE"]
         let (developer, admin) = (try world.account(.developer), try world.account(.admin))
-        #expect(throws: TenancyRefusal.forbidden(needs: "the role 'admin' in tenant 'pay'")) {
+        for harmless in [KeepForEver.settings, ["local.retention.ms": "1000"]] {
+            edit.settings = harmless
+            _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: developer) }
+        }
+        edit.settings = settings
+        let refusal = #expect(throws: TenancyRefusal.self) {
             try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: developer) }
         }
+        #expect(String(describing: refusal).contains("from the object store for good"))
         _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
     }
 

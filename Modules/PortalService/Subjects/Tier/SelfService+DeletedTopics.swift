@@ -24,7 +24,7 @@ extension SelfService {
     ) async throws -> [DeletedTopicItem] {
         let environment = try self.environment(environment)
         let tenants = try await store.read { try $0.tenantNames(of: account, only: tenant) }
-        let found = try await restorables(in: environment, for: account, as: .viewer)
+        let found = try await restorables(in: environment, for: account)
         return found.filter { tenants?.contains($0.row.tenant) ?? true }.map {
             DeletedTopicItem(
                 id: $0.id, name: $0.remains.name, tenant: $0.row.tenant, environment: environment.name,
@@ -41,18 +41,19 @@ extension SelfService {
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
         try await lookAgain(at: name, in: environment)
-        let allowed = try await restorables(named: name, in: environment, for: account, as: .admin)
-        guard let chosen = allowed.first(where: { $0.id == id ?? $0.id }) else {
-            if allowed.isEmpty, try await isCatalogued(name, in: environment) {
+        let visible = try await restorables(named: name, in: environment, for: account)
+        guard let chosen = visible.first(where: { $0.id == id ?? $0.id }) else {
+            if visible.isEmpty, try await isCatalogued(name, in: environment) {
                 _ = try await store.read { try $0.ownedTopic(name, in: environment.name, for: account, as: .admin) }
                 throw TenancyRefusal.conflict("there is no deleted topic '\(name)' to restore")
             }
-            throw TenancyRefusal.notFound("deleted topic that you can restore", name: name)
+            throw TenancyRefusal.notFound("deleted topic", name: name)
         }
         let (row, folder) = (chosen.row, chosen.remains.folderID)
+        let settings = Dictionary(chosen.remains.configs.map { ($0.name, $0.value) }) { $1 }
         let planned = try await store.read {
             var draft = Draft($0, at: .now)
-            return try draft.undeleteTopic(row, from: folder, by: account)
+            return try draft.undeleteTopic(row, from: folder, with: settings, by: account)
         }
         do throws(RPCError) {
             try await environment.restore(planned, from: folder, validateOnly: true)
@@ -62,7 +63,8 @@ extension SelfService {
         }
         // The schemas come first, so that no consumer meets a record that it cannot decode.
         try await environment.restoreSchemas(row.schemas)
-        try await provisioner.settle(try await store.change { try $0.undeleteTopic(row, from: folder, by: account) })
+        try await provisioner.settle(
+            try await store.change { try $0.undeleteTopic(row, from: folder, with: settings, by: account) })
         try await lookAgain(at: name, in: environment)
         try await provisioner.settleAccess(AccessScope(environment: environment.name, topic: name), in: environment)
         return try await store.read { try $0.ownedTopic(name, in: environment.name, for: account, as: .admin) }
@@ -70,7 +72,7 @@ extension SelfService {
 
     /// Asks the cluster once, however many topics there are. The latest comes first.
     private func restorables(
-        named name: String = "", in environment: ClusterEnvironment, for account: Account, as needed: TenantRole
+        named name: String = "", in environment: ClusterEnvironment, for account: Account
     ) async throws -> [Restorable] {
         try await environment.probeIfSilent()
         let all = try await environment.restorableTopics(named: name).sorted { $0.time > $1.time }
@@ -78,7 +80,7 @@ extension SelfService {
             try all.compactMap { remains in
                 guard let id = remains.topicID,
                     let row = try rows.find(DeletedTopic.self, DeletedTopic.id(environment.name, id)),
-                    let role = try rows.role(of: account, in: row), role >= needed
+                    try rows.role(of: account, in: row) != nil
                 else { return nil }
                 return Restorable(row: row, remains: remains)
             }

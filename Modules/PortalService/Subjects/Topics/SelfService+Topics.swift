@@ -144,6 +144,7 @@ extension SelfService {
     ) async throws -> OwnedTopic {
         let environment = try self.environment(environment)
         var complete = edit
+        var live: [String: String] = [:]
         if edit.partitionCount != nil || !edit.settings.isEmpty {
             try await environment.probeIfSilent()
             try await lookAgain(at: name, in: environment)
@@ -154,16 +155,16 @@ extension SelfService {
             }
             try await environment.check(edit, of: name)
             // All settings of the row are applied again, which must not undo what others have set in the cluster.
-            let live = topic.with(try await environment.topic(name, readers: false)).settings
+            live = topic.with(try await environment.topic(name, readers: false)).settings
             for (setting, value) in topic.settings where topic.state == .ready && value != live[setting] ?? "" {
                 if setting != "myelin.owner" {
                     complete.settings[setting] = edit.settings[setting] ?? live[setting] ?? ""
                 }
             }
         }
-        let (formerMasks, topic) = try await store.change { [complete] draft in
+        let (formerMasks, topic) = try await store.change { [complete, live] draft in
             let masks = try draft.find(OwnedTopic.self, OwnedTopic.id(environment.name, name))?.maskedFields ?? []
-            return (masks, try draft.updateTopic(name, in: environment.name, complete, by: account))
+            return (masks, try draft.updateTopic(name, in: environment.name, complete, over: live, by: account))
         }
         if topic.maskedFields != formerMasks {
             let (old, new) = (formerMasks.joined(separator: ", "), topic.maskedFields.joined(separator: ", "))
