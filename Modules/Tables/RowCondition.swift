@@ -35,6 +35,7 @@ public indirect enum RowCondition: Sendable {
         switch self {
         case .id(let ids): return "+id IN \(ids)"
         case .idBegins(let prefix): return "instr(id, \(prefix)) = 1"
+        case .member(_, among: []): return "0"
         case .member(let member, let values): return Self.test(member, "IN \(values)", of: kind)
         case .number(let member, let least): return Self.test(member, ">= \(least)", of: kind)
         case .reference(let member, let other, let condition):

@@ -61,11 +61,13 @@ package final class TableIndex: Sendable {
         try database.execute(
             sql: """
                 DROP TABLE IF EXISTS rows; DROP TABLE IF EXISTS changes; DROP TABLE IF EXISTS state;
+                DROP TABLE IF EXISTS kinds;
                 CREATE TABLE rows (
                     number INTEGER PRIMARY KEY, kind TEXT NOT NULL, id TEXT NOT NULL, document TEXT NOT NULL,
                     UNIQUE (kind, id));
                 CREATE TABLE changes (id TEXT PRIMARY KEY, position INTEGER NOT NULL) WITHOUT ROWID;
                 CREATE INDEX changes_position ON changes (position);
+                CREATE TABLE kinds (kind TEXT PRIMARY KEY, position INTEGER NOT NULL) WITHOUT ROWID;
                 CREATE TABLE state (name TEXT PRIMARY KEY, value) WITHOUT ROWID;
                 """)
         for kind in settings.searchedMembers.keys.sorted() {
@@ -78,8 +80,12 @@ package final class TableIndex: Sendable {
         for index in settings.indexedMembers {
             let members = index.split(separator: ",").map(String.init)
             let columns = members.map(TableRows.expression).joined(separator: ", ")
+            // Most kinds lack most members, so a write touches only a few indexes.
             try database.execute(
-                sql: "CREATE INDEX rows_\(members.joined(separator: "_")) ON rows (kind, \(columns), id)")
+                sql: """
+                    CREATE INDEX rows_\(members.joined(separator: "_")) ON rows (kind, \(columns), id)
+                    WHERE \(TableRows.expression(of: members[0])) IS NOT NULL
+                    """)
         }
         try set("layout", settings.layout, in: database)
     }
@@ -215,6 +221,10 @@ package final class TableIndex: Sendable {
     package func apply(_ rows: [FollowedRow], upTo position: Offset, isComplete: Bool, at now: Timestamp) async throws {
         try await pool.write { [settings] database in
             for row in rows { try Self.apply(row, settings, in: database) }
+            for kind in Set(rows.map(\.kind)) {
+                try database.cachedStatement(sql: "INSERT OR REPLACE INTO kinds VALUES (?, ?)")
+                    .execute(arguments: [kind, position.rawValue])
+            }
             try Self.set("position", position.rawValue, in: database)
             if isComplete { try Self.noteUpToDate(at: now, in: database) }
             try database.cachedStatement(sql: "DELETE FROM changes WHERE position < ?")

@@ -7,4 +7,10 @@ extension TableRows {
     public func position() throws -> Int64 {
         try Int64.fetchOne(database.cachedStatement(sql: "SELECT value FROM state WHERE name = 'position'")) ?? 0
     }
+
+    /// Like `position`, but moves only when a row of one of these kinds is written or deleted.
+    public func position(of kinds: [String]) throws -> Int64 {
+        let statement = try database.cachedStatement(sql: "SELECT position FROM kinds WHERE kind = ?")
+        return try kinds.compactMap { try Int64.fetchOne(statement, arguments: [$0]) }.max() ?? 0
+    }
 }

@@ -5,7 +5,7 @@ internal import GRDB
 /// The order of a list of rows.
 public enum RowOrder: Sendable {
     case byID
-    /// By an indexed member, the greatest first.
+    /// By an indexed member, the greatest first. Rows without it are left out.
     case descending(String)
     /// The rows that meet the condition and then the others, each by id.
     case first(RowCondition)
@@ -24,14 +24,15 @@ extension TableRows {
         _ kind: String, where condition: RowCondition, in order: RowOrder = .byID, from start: Int = 0,
         atMost count: Int = .max
     ) throws -> [String] {
-        let terms: SQL =
-            switch order {
-            case .byID: "id"
-            case .descending(let member): "\(sql: Self.expression(of: member)) DESC, id DESC"
-            case .first(let preferred): "(\(literal: preferred.sql(for: kind))) IS NOT 1, id"
-            }
-        return try texts(
-            "\(literal: condition.ids(of: kind)) ORDER BY \(literal: terms) LIMIT \(count) OFFSET \(start)")
+        let ordering: SQL
+        switch order {
+        case .byID: ordering = "ORDER BY id"
+        case .descending(let member):
+            let value = Self.expression(of: member)
+            ordering = "AND \(sql: value) IS NOT NULL ORDER BY \(sql: value) DESC, id DESC"
+        case .first(let preferred): ordering = "ORDER BY (\(literal: preferred.sql(for: kind))) IS NOT 1, id"
+        }
+        return try texts("\(literal: condition.ids(of: kind)) \(literal: ordering) LIMIT \(count) OFFSET \(start)")
     }
 
     public func count(_ kind: String, where condition: RowCondition) throws -> Int {

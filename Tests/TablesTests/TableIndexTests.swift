@@ -54,6 +54,21 @@ struct TableIndexTests {
         }
     }
 
+    @Test("the position of a kind moves with its own rows only, also when one is deleted")
+    func positions() async throws {
+        try await inFolder { settings in
+            let index = try await filled(settings)
+            let owner = FollowedRow(kind: "owner", id: "ann", document: "{}", change: nil, offset: Offset(4))
+            for row in [Self.row("a", nil, at: 3), owner].enumerated() {
+                let end = Offset(Int64(4 + row.offset))
+                try await index.apply([row.element], upTo: end, isComplete: true, at: Timestamp(Self.hour))
+            }
+            let found = try await index.read { try [["thing"], ["thing", "owner"], ["none"]].map($0.position(of:)) }
+            #expect(found == [4, 5, 0])
+            try index.close()
+        }
+    }
+
     @Test("conditions select, count and order rows")
     func conditions() async throws {
         try await inFolder { settings in

@@ -10,7 +10,8 @@ package final class CostMetrics: Sendable {
     private let cached = Mutex("")
     /// The same round's figures for the pages; nil until the first round.
     let outlook = Mutex<Outlook?>(nil)
-    let bills = Mutex<Monthly<[Bill]>?>(nil)
+    /// With the position of the rows that they were priced by.
+    let bills = Mutex<(monthly: Monthly<[Bill]>, position: Int64)?>(nil)
     /// The usage and the costs of the last 30 days, which a job of their own computes.
     let recent = Mutex<UsageRound?>(nil)
 

@@ -2,6 +2,7 @@
 
 internal import Ledger
 internal import Logging
+internal import Tables
 internal import Tenancy
 internal import Usage
 internal import UsageStore
@@ -21,7 +22,14 @@ extension PortalWorker {
     /// Keeps the payers current, watches the budgets, and closes each month once its usage is final.
     fileprivate func keepBooks() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await repeating("payers", seconds: Self.bookSeconds) { try await notePayers() } }
+            group.addTask {
+                var noted: Int64?
+                await repeating("payers", seconds: Self.bookSeconds) {
+                    let position = try await store.read { try $0.rows.position(of: [Tenant.kind, Payer.kind]) }
+                    if position != noted { try await notePayers() }
+                    noted = position
+                }
+            }
             group.addTask {
                 var usage = RunningUsage()
                 await repeating("budgets", seconds: Self.bookSeconds) {

@@ -43,19 +43,26 @@ extension SelfService {
         return try await renewOutlook(&usage).outlook
     }
 
-    /// For pages. Where many teams have a bill, those of the running month come from memory, as the outlook does.
+    /// Where many teams have a bill, those of the running month come from memory, as the outlook does. Only their usage
+    /// lags: after a change of a price, a payer or a correction they are computed anew.
     package func recentBills(in month: Month, for account: Account) async throws -> Monthly<[Bill]> {
         try account.checkSeesAllCosts()
-        guard month == .current, var known = costMetrics.bills.withLock({ $0 }), known.tariff.month == month,
-            known.value.count > Self.freshBillCountMax
+        guard month == .current, case (var known, let position)? = costMetrics.bills.withLock({ $0 }),
+            known.tariff.month == month, known.value.count > Self.freshBillCountMax,
+            try await billingPosition() == position
         else { return try await bills(in: month, for: account) }
         known.warnings = try await warnings(about: month.days)
         return known
     }
 
+    private func billingPosition() async throws -> Int64 {
+        let kinds = [Books.kind, PriceVersion.kind, Correction.kind, Payer.kind, Tenant.kind]
+        return try await store.read { try $0.rows.position(of: kinds) }
+    }
+
     /// - Returns: Also the bill and the budget of each tenant, and the bill of the unallocated usage.
     func renewOutlook(_ usage: inout RunningUsage) async throws -> (outlook: Outlook, costs: [(Bill, Budget?)]) {
-        let now = Timestamp.now
+        let (now, position) = (Timestamp.now, try await billingPosition())
         try await usage.update(on: Day(now)) { DayUsage(try await summedFlows(in: $0...$0)) }
         let (tariff, days, readings) = (try await tariff(of: Day(now).month), usage.days, usage.readings)
         let (outlook, bills, costs) = try await store.read { rows in
@@ -75,7 +82,8 @@ extension SelfService {
             return (outlook, bills, costs.filter { present.contains($0.0.tenant) })
         }
         costMetrics.outlook.withLock { $0 = outlook }
-        costMetrics.bills.withLock { $0 = Monthly(value: bills, tariff: tariff, warnings: [], computedAt: now) }
+        let monthly = Monthly(value: bills, tariff: tariff, warnings: [], computedAt: now)
+        costMetrics.bills.withLock { $0 = (monthly, position) }
         return (outlook, costs)
     }
 }

@@ -17,8 +17,8 @@ private struct QuotaWatch {
 
     private let provisioner: Provisioner
     private let environment: String
-    /// The documents that were last found to agree. Comparing them costs far less than decoding them every second.
-    private var agreed: [String] = []
+    /// The position of the rows that were last found to agree.
+    private var agreed: Int64?
 
     init(_ provisioner: Provisioner, environment: String) {
         self.provisioner = provisioner
@@ -26,11 +26,11 @@ private struct QuotaWatch {
     }
 
     mutating func requestOutdated() async throws {
-        let (documents, outdated) = try await provisioner.store.read { [agreed, environment] stored in
-            let documents = try stored.rows.documents(Tenant.kind) + stored.rows.documents(ClusterQuota.kind)
-            return (documents, documents == agreed ? [] : try stored.outdatedQuotas(in: environment))
+        let (position, outdated) = try await provisioner.store.read { [agreed, environment] stored in
+            let position = try stored.rows.position(of: [Tenant.kind, ClusterQuota.kind])
+            return (position, position == agreed ? [] : try stored.outdatedQuotas(in: environment))
         }
-        guard !outdated.isEmpty else { return agreed = documents }
+        guard !outdated.isEmpty else { return agreed = position }
         let rows = try await provisioner.store.change { [environment] draft in
             try outdated.prefix(Self.batchCount).compactMap { try draft.requestQuota(of: $0, in: environment) }
         }

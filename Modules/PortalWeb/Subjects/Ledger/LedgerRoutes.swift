@@ -72,7 +72,7 @@ extension APIServer {
     private func allStatements(_ call: Call) async throws -> Either<OK<AllStatements>, CSVFile> {
         let month = try call.month()
         guard let export = try call.export() else {
-            return .first(OK(AllStatements(try await service.bills(in: month, for: call.account))))
+            return .first(OK(AllStatements(try await service.recentBills(in: month, for: call.account))))
         }
         let text = try await service.export(month, as: export, for: call.account)
         return .second(CSVFile(name: export.fileName("statements-\(month)"), text: text))
@@ -91,12 +91,12 @@ extension APIServer {
     // MARK: Journal
 
     private func journal(_ call: Call) async throws -> OK<List<EntryView>> {
-        let entries = try await service.bills(in: call.month(), for: call.account).value.flatMap(\.entries)
+        let entries = try await service.recentBills(in: call.month(), for: call.account).value.flatMap(\.entries)
         return OK(List(try call.page(of: entries), EntryView.init))
     }
 
     private func trialBalance(_ call: Call) async throws -> OK<TrialBalance> {
-        OK(TrialBalance(try await service.bills(in: call.month(), for: call.account)))
+        OK(TrialBalance(try await service.recentBills(in: call.month(), for: call.account)))
     }
 
     private func metrics(_ call: Call) async throws -> MetricsText {
