@@ -22,8 +22,9 @@ public struct CostCentre: Row, Hashable {
 
     /// A function that gives all spellings of a code among `codes` the same one, so that sums have one row for it.
     public static func spelling(among codes: some Sequence<String>) -> (String) -> String {
-        let spellings = Dictionary(codes.map { (id(of: $0), $0) }, uniquingKeysWith: min)
-        return { spellings[id(of: $0)] ?? $0 }
+        let ids = Dictionary(uniqueKeysWithValues: Set(codes).map { ($0, id(of: $0)) })
+        let spellings = Dictionary(ids.map { ($0.value, $0.key) }, uniquingKeysWith: min)
+        return { spellings[ids[$0] ?? id(of: $0)] ?? $0 }
     }
 }
 

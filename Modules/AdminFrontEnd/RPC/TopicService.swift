@@ -15,8 +15,14 @@ extension AdminService {
             request.names.isEmpty
             ? view.image.topicsByName().filter { request.includesInternal || !$0.isInternal }.map(\.name)
             : Set(request.names).sorted()
+        var topics: [Admin.TopicSummary] = []
+        for name in names {
+            topics.append(summary(name, view))
+            // Thousands of topics take long enough to hold up the other requests that wait for this thread.
+            if topics.count.isMultiple(of: 100) { await Task.yield() }
+        }
         return .with {
-            $0.topics = names.map { summary($0, view) }
+            $0.topics = topics
             $0.unreachable = view.unreachable
         }
     }

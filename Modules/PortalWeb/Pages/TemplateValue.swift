@@ -7,20 +7,26 @@ internal import Mustache
 /// Mustache would reflect all stored members of a value for each name that it looks up. This reflects them once.
 final class TemplateValue: MustacheParent, CustomStringConvertible {
     private let value: Any
-    private let mirror: Mirror
-    private lazy var members: [String: Any] = mirror.children.reduce(into: [:]) { members, child in
-        if let name = child.label { members[name] = Self.wrapping(child.value) }
-    }
+    private lazy var members: [String: Any] =
+        (value as? TableView.Cell)?.templateMembers
+        ?? Mirror(reflecting: value).children.reduce(into: [:]) { members, child in
+            if let name = child.label { members[name] = Self.wrapping(child.value) }
+        }
 
-    private init(_ value: Any, _ mirror: Mirror) { (self.value, self.mirror) = (value, mirror) }
+    private init(_ value: Any) { self.value = value }
 
     /// Texts, numbers and other plain values stay as they are. Nil for an empty optional.
     static func wrapping(_ value: Any) -> Any? {
+        // Most members have one of these types, and a mirror costs far more than the comparison.
+        let type = type(of: value)
+        if type == String.self || type == Bool.self { return value }
+        if type == String?.self { return value as? String }
+        if type == TableView.Cell.self { return TemplateValue(value) }
         let mirror = Mirror(reflecting: value)
         return switch mirror.displayStyle {
         case .optional: mirror.children.first.flatMap { wrapping($0.value) }
         case .collection: mirror.children.map { wrapping($0.value) ?? $0.value }
-        case .struct, .tuple: TemplateValue(value, mirror)
+        case .struct, .tuple: TemplateValue(value)
         default: value
         }
     }

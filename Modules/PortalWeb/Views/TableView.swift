@@ -77,6 +77,19 @@ struct TableView: PageContent {
     }
 }
 
+extension TableView.Cell {
+    /// A page has hundreds of cells, and reflecting them would take a quarter of its time. A missing part is `false`,
+    /// so that Mustache does not search the enclosing views for it.
+    var templateMembers: [String: Any] {
+        func part(_ value: Any?) -> Any { value.flatMap(TemplateValue.wrapping) ?? false }
+        return [
+            "content": content, "note": part(note), "target": part(target?.description), "look": part(look),
+            "isCopyable": isCopyable, "cellTags": part(cellTags.isEmpty ? nil : cellTags),
+            "cellButton": part(cellButton), "isFirst": isFirst, "isFigure": isFigure, "columnCaption": columnCaption,
+        ]
+    }
+}
+
 extension TableView.Row {
     fileprivate init(_ cells: [TableView.Cell], under columns: [TableView.Column]) {
         self.cells = zip(cells, columns).enumerated().map { index, pair in

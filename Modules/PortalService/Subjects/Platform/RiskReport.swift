@@ -6,10 +6,15 @@ internal import Primitives
 
 /// The risks of a cluster's topics.
 package struct RiskReport: Sendable {
-    /// The most urgent kind first, and then by topic.
-    package var risks: [RiskView] = []
+    /// Each sorted by topic.
+    var byKind: [RiskView.Kind: [RiskView]] = [:]
     /// Sentences that say what could not be checked.
     package var gaps: [String] = []
+
+    /// - Parameter kind: Nil for all risks, the most urgent kind first.
+    package func risks(of kind: RiskView.Kind?) -> [RiskView] {
+        kind.map { byKind[$0] ?? [] } ?? RiskView.Kind.allCases.flatMap { risks(of: $0) }
+    }
 }
 
 /// What the portal has found out about one topic.

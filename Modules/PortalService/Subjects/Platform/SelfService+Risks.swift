@@ -29,11 +29,10 @@ extension SelfService {
     ) async throws -> Surveyed<[ImportantTopic]>? {
         try account.checkIsPlatformAdmin()
         let environment = try environment(name)
-        var found = try await environment.survey(\.use) { try await useOfTopics(in: environment.name) }
-        found?.value.sort {
-            ($0.weight(order), $0.weight(.traffic), $1.topic) > ($1.weight(order), $1.weight(.traffic), $0.topic)
+        let found = try await environment.survey(\.use) {
+            ImportantTopic.rankings(of: try await useOfTopics(in: environment.name))
         }
-        return found
+        return found.map { Surveyed(value: $0.value[order] ?? [], at: $0.at) }
     }
 
     /// The applications whose access rules differ from the portal's rows or were repaired, sorted by name.
@@ -71,7 +70,7 @@ extension SelfService {
             facts.lacksSchema = subjects?.contains(RecordPart.value.subject(of: topic.name)) == false
             risks += facts.risks
         }
-        report.risks = RiskView.Kind.allCases.flatMap { kind in risks.filter { $0.kind == kind } }
+        report.byKind = Dictionary(grouping: risks, by: \.kind)
         return report
     }
 
@@ -128,7 +127,16 @@ extension ImportantTopic {
             readBytes: reads.reduce(0) { $0 + $1.flow.use.read.byteCount }, cost: cost, costText: currency.text(cost))
     }
 
-    fileprivate func weight(_ order: Order) -> Int64 {
+    /// Ties go by traffic and then by name, because sorting keeps the order of equal elements.
+    fileprivate static func rankings(of topics: [Self]) -> [Order: [Self]] {
+        func ranked(_ topics: [Self], by order: Order) -> [Self] {
+            topics.sorted { $0.weight(order) > $1.weight(order) }
+        }
+        let byTraffic = ranked(topics.sorted { $0.topic < $1.topic }, by: .traffic)
+        return Dictionary(uniqueKeysWithValues: Order.allCases.map { ($0, ranked(byTraffic, by: $0)) })
+    }
+
+    private func weight(_ order: Order) -> Int64 {
         switch order {
         case .readers: Int64(readerCount)
         case .traffic: writtenBytes + readBytes

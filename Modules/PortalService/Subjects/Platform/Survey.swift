@@ -14,7 +14,7 @@ package struct Surveyed<Value: Sendable>: Sendable {
 struct Surveys: Sendable {
     let findings = Survey<[FindingView]>()
     let risks = Survey<RiskReport>()
-    let use = Survey<[ImportantTopic]>()
+    let use = Survey<[ImportantTopic.Order: [ImportantTopic]]>()
     let drift = Survey<[ApplicationRulesView]>()
     let unused = Survey<[IdleThing]>()
 

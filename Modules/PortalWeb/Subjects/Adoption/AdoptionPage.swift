@@ -146,11 +146,10 @@ private struct AdoptionPage {
 
     /// The onlooker's own teams, and then those that have come furthest.
     private var teams: Panel? {
-        let own = report.standings.filter { onlooker.tenants.contains($0.tenant) }
-        let others = AdoptionStage.allCases.reversed().lazy.flatMap { stage in
-            report.standings.filter { $0.stage == stage && !onlooker.tenants.contains($0.tenant) }
-        }
-        let shown = (own + others.prefix(Self.rowCountMax)).prefix(Self.rowCountMax)
+        let (standings, tenants) = (report.standings, onlooker.tenants)
+        let own = standings.filter { tenants.contains($0.tenant) }
+        let others = Dictionary(grouping: standings.filter { !tenants.contains($0.tenant) }, by: \.stage)
+        let shown = (own + AdoptionStage.allCases.reversed().flatMap { others[$0] ?? [] }).prefix(Self.rowCountMax)
         let rows = shown.map { team -> [TableView.Cell] in
             let tags = onlooker.tenants.contains(team.tenant) ? [Tag("yours")] : []
             return [

@@ -61,9 +61,9 @@ extension PortalPages {
     private func list(_ all: [Evidence], in currency: Currency, for onlooker: Onlooker, _ visit: Visit) -> Stack {
         let (query, visible) = (ListQuery(visit), all.filter(onlooker.sees))
         let (team, stage) = (visit.values.filled("team")?.lowercased(), Int64(visit.values["stage"]))
-        let found = visible.filter { evidence in
-            team.map(evidence.concerns) ?? true && (stage == nil || evidence.quantity?.number == stage)
-        }
+        var found = visible
+        if let team { found = found.filter { $0.concerns(team) } }
+        if let stage { found = found.filter { $0.quantity?.number == stage } }
         // Each column is there only if some fact has something for it.
         let sample = all.prefix(200)
         let details: [(TableView.Column, (Evidence) -> TableView.Cell)?] = [

@@ -71,8 +71,9 @@ extension PortalPages {
     }
 
     func spendingPanel(_ memberships: [Member], _ figures: TeamFigures) -> Panel? {
+        let forecasts = Dictionary(figures.forecasts.map { ($0.tenant, $0) }) { $1 }
         let rows = memberships.map { member -> [TableView.Cell] in
-            let forecast = figures.forecasts.first { $0.tenant == member.tenant }
+            let forecast = forecasts[member.tenant]
             let money = figures.currency?.words ?? { _ in "–" }
             return [
                 .init(member.tenant, note: member.role.summary, href: .team(member.tenant)),

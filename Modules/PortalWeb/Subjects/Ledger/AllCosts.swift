@@ -65,10 +65,14 @@ struct AllCosts {
             search.isEmpty || bill.payerName.contains(search)
                 || Self.name(ofCentre: bill.costCentre).lowercased() == search
         }
+        func sort(by amount: (Bill) -> Int64) {
+            let amounts = found.map(amount)
+            found = found.indices.sorted { amounts[$0] < amounts[$1] }.map { found[$0] }
+        }
         switch query.sortKey {
         case "team": break
-        case "forecast": found.sort { forecasts[$0.tenant]?.amount ?? 0 < forecasts[$1.tenant]?.amount ?? 0 }
-        default: found.sort { $0.sum < $1.sum }
+        case "forecast": sort { forecasts[$0.tenant]?.amount ?? 0 }
+        default: sort(by: \.sum)
         }
         var columns: [TableView.Column] = [.text("Team", sortKey: "team"), .figure("Amount", sortKey: "amount")]
         if outlook != nil { columns += [.figure("Forecast", sortKey: "forecast"), .figure("Budget")] }

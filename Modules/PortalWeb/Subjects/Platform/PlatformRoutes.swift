@@ -55,7 +55,7 @@ extension APIServer {
     private func risks(_ call: Call) async throws -> OK<List<RiskView>> {
         let report = try Self.finished(await service.risks(in: call.query(.environment), for: call.account))
         let kind = try call.choice(RiskView.Kind.self, .riskKind)
-        return OK(List(try call.page(of: report.risks.filter { $0.kind == kind ?? $0.kind })) { $0 })
+        return OK(List(try call.page(of: report.risks(of: kind))) { $0 })
     }
 
     private func importantTopics(_ call: Call) async throws -> OK<List<ImportantTopic>> {

@@ -22,16 +22,15 @@ extension PortalPages {
     }
 
     private func overview(_ report: RiskReport, _ visit: Visit) -> Stack {
-        let byKind = Dictionary(grouping: report.risks, by: \.kind)
         let facts = RiskView.Kind.allCases.map { kind in
-            let count = byKind[kind]?.count ?? 0
+            let count = report.risks(of: kind).count
             return Fact(
                 fact: kind.title, figure: Words.grouped(Int64(count)), meaning: count == 1 ? "topic" : "topics",
                 isWarning: count > 0,
                 detailsHref: count > 0 ? PagePath.risks.inEnvironment(of: visit).with("kind", kind.rawValue) : nil)
         }
         let kind = RiskView.Kind(rawValue: visit.values["kind"])
-        let risks = kind.map { byKind[$0] ?? [] } ?? report.risks
+        let risks = report.risks(of: kind)
         let query = ListQuery(visit, count: 15)
         let rows = query.page(of: risks).map { risk -> [Cell] in
             let remedy = risk.remedy
