@@ -15,7 +15,8 @@ enum Optimization {
 
     var settings: [SwiftSetting] {
         switch self {
-        case .off: [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+        // Without the second flag, another compiler would check the same sources only to write the module's interface.
+        case .off: [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
         case .on: []
         case .unchecked: [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
         }
