@@ -61,18 +61,18 @@ def await_quiet(node: Any) -> float:
     raise AssertionError(f"the node is still busy after {CATCH_UP_SECONDS_MAX} s")
 
 
-def offer(administrator: Any, topics: Sequence[str]) -> None:
+def offer(administrator: Any, owner: Any, topics: Sequence[str]) -> None:
     """Publishes a product of each topic through the API, and gives every fourth a use case."""
     change(administrator, "PUT", "product-gate", {"factors": []})
     for tenant in sorted({topic.partition(".")[0] for topic in topics}):
-        change(administrator, "PUT", f"tenants/{tenant}/members/{administrator.email}", {"role": "developer"})
+        change(administrator, "PUT", f"tenants/{tenant}/members/{owner.email}", {"role": "developer"})
     for number, topic in enumerate(topics):
         tenant, _, name = topic.partition(".")
-        change(administrator, "POST", f"tenants/{tenant}/products", {
+        change(owner, "POST", f"tenants/{tenant}/products", {
             "name": name, "description": sentence(number), "topics": [topic], "domain": WORDS[number % len(WORDS)]})
-        change(administrator, "POST", f"products/{topic}/publish", None)
+        change(owner, "POST", f"products/{topic}/publish", None)
         if number % 4 == 0:
-            change(administrator, "POST", f"tenants/{tenant}/use-cases", {
+            change(owner, "POST", f"tenants/{tenant}/use-cases", {
                 "name": name, "description": sentence(number), "stage": "idea", "applications": [],
                 "value": {"kind": "save", "amountPerYear": 100_000 * number}})
 
@@ -84,6 +84,18 @@ def post(administrator: Any, products: Sequence[str], numbers: range) -> None:
         body = " ".join(sentence(number + step) for step in range(8))
         kind = ["question", "story", "practice"][number % 3]
         change(administrator, "POST", "posts", {"kind": kind, "title": sentence(number), "body": body, **about})
+
+
+def copy_posts(node: Any, count: int) -> None:
+    """Writes `count` copies of the existing posts straight into the portal's topic."""
+    lines = node.kcat("-C", "-t", "_portal", "-e", "-q", "-f", "%k\t%s\n").stdout.splitlines()
+    posts = [json.loads(line.partition("\t")[2]) for line in lines if line.startswith("post/")]
+    producer = Producer({"bootstrap.servers": node.bootstrap, "linger.ms": 20})
+    for number in range(count):
+        copy = posts[number % len(posts)] | {"id": f"{number:010}"}
+        producer.produce("_portal", json.dumps(copy), f"post/{copy['id']}", partition=0)
+        producer.poll(0)
+    assert producer.flush(60) == 0
 
 
 def sentence(seed: int) -> str:

@@ -75,7 +75,7 @@ def own_cluster():
         one.close()
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def s3_server():
     with closing(S3Server()) as server:
         yield server

@@ -39,12 +39,13 @@ Fault = Literal["away", "hangs", "refuses", "full", "loses answers"]
 class S3Server:
     """MinIO if it is installed, else moto, which checks neither signatures nor checksums."""
 
-    def __init__(self) -> None:
+    def __init__(self, aside: bool = False) -> None:
+        """`aside`: like a server on another machine, it uses no disk of ours, and only idle processors."""
         minio, moto = (shutil.which(name, path=PROGRAMS) for name in ("minio", "moto_server"))
         assert minio or moto, "there is no S3 server: run infra/ci/install-dependencies test"
         self.is_strict = minio is not None
         (self.port,) = free_ports(1)
-        self.folder = tempfile.mkdtemp(prefix="myelin-s3-")
+        self.folder = tempfile.mkdtemp(prefix="myelin-s3-", dir="/dev/shm" if aside else None)
         self.numbers = itertools.count()
         if minio:
             command = [minio, "server", "--quiet", "--address", f"127.0.0.1:{self.port}", f"{self.folder}/data"]
@@ -54,6 +55,8 @@ class S3Server:
         else:
             command = [str(moto), "-H", "127.0.0.1", "-p", str(self.port)]
             environment = {**os.environ, **CREDENTIALS, "AWS_EC2_METADATA_DISABLED": "true"}
+        if aside:
+            command = ["chrt", "--idle", "0", *command]
         with open(f"{self.folder}/log", "wb") as log:
             self.process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment)
         try:
@@ -83,7 +86,7 @@ class S3Server:
         """Sends a request with Signature Version 4, which has to succeed."""
         stamp, path = time.strftime("%Y%m%dT%H%M%SZ", time.gmtime()), quote(path)
         pairs = "&".join(f"{name}={quote(value, safe='')}" for name, value in sorted((query or {}).items()))
-        payload = hashlib.sha256(body).hexdigest()
+        payload = "UNSIGNED-PAYLOAD"
         headers = {"host": f"127.0.0.1:{self.port}", "x-amz-content-sha256": payload, "x-amz-date": stamp}
         lines, names = "".join(f"{name}:{value}\n" for name, value in headers.items()), ";".join(headers)
         digest = hashlib.sha256("\n".join([method, path, pairs, lines, names, payload]).encode()).hexdigest()

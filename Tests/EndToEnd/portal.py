@@ -68,8 +68,8 @@ class Pages:
 class Portal:
     """A node with a portal, and accounts there. Signing in costs less than it should."""
 
-    def __init__(self, **settings):
-        self.node = Node(settings={"myelin.portal.password.cost": 4, **settings})
+    def __init__(self, data=None, **settings):
+        self.node = Node(data, settings={"myelin.portal.password.cost": 4, **settings})
         self.address = f"http://127.0.0.1:{self.node.portal_port}"
         self.node.settings["myelin.portal.address"] = self.address
         self.node.start()
