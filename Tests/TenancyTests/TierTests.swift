@@ -31,10 +31,11 @@ struct TierTests {
             _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: developer) }
         }
         edit.settings = settings
-        let refusal = #expect(throws: TenancyRefusal.self) {
+        let setting = try #require(settings.keys.first { $0 != KeepForEver.tierSetting })
+        let reason = "\(setting) would delete records of 'pay.orders' from the object store for good"
+        #expect(throws: TenancyRefusal.forbidden(needs: "the role 'admin' in tenant 'pay', because \(reason)")) {
             try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: developer) }
         }
-        #expect(String(describing: refusal).contains("from the object store for good"))
         _ = try world.rows.decide { try $0.updateTopic("pay.orders", in: "production", edit, by: admin) }
     }
 
