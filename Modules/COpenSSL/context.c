@@ -10,8 +10,9 @@ SSL_CTX *myelin_tls_context_new(int version_min, int version_max) {
                                      SSL_OP_CIPHER_SERVER_PREFERENCE);
     SSL_CTX_set_num_tickets(context, 0);
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
-    // Idle connections release their buffers, and a write retried after a full output may use a different address.
-    SSL_CTX_set_mode(context, SSL_MODE_RELEASE_BUFFERS | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    // A write retried after a full output may use a different address. SSL_MODE_RELEASE_BUFFERS is off because it
+    // allocates for each record; sessions call myelin_tls_free_buffers instead.
+    SSL_CTX_set_mode(context, SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     return context;
 }
 

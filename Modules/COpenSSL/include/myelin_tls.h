@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/// The input and output buffers of a session. They are lent for one OpenSSL call, which advances the pointers.
+/// The input and output buffers of a session. They are lent for one call, which advances the pointers.
 typedef struct {
     const uint8_t *input;
     size_t input_count;
@@ -38,6 +38,16 @@ int myelin_tls_add_revocations(X509_STORE *store, BIO *pem);
 
 /// Makes `session` read from and write to `memory`, which must outlive it. Returns 0 if out of memory.
 int myelin_tls_attach(SSL *session, myelin_tls_memory *memory);
+
+/// Decrypts records into `target` from position `*done` on, and advances `*done`. Returns 1 when all `count` bytes are
+/// filled. Otherwise returns 0, and SSL_get_error tells why; the bytes up to `*done` are valid then too.
+int myelin_tls_read(SSL *session, uint8_t *target, size_t count, size_t *done);
+
+/// Whether `session` holds a record that has arrived in part, or that the caller has read in part.
+int myelin_tls_holds_record(const SSL *session);
+
+/// Frees the record buffers of `session` unless they are in use. OpenSSL allocates them again when it needs them.
+void myelin_tls_free_buffers(SSL *session);
 
 /// Tells the server which of its names the client means (SNI).
 int myelin_tls_set_server_name(SSL *session, const char *name);

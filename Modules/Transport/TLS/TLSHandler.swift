@@ -95,7 +95,7 @@ final class TLSHandler: ChannelDuplexHandler {
         guard let session else { return }
         // Send the alert that OpenSSL has queued, which tells the peer the reason.
         writeOutput(of: session, context)
-        if !isOpen { receiver?.loop.counters.rejectedByTLSCount += 1 }
+        if !isOpen, role == .server { receiver?.loop.counters.rejectedByTLSCount += 1 }
         forget()
         tls.report(.refused(host: NetworkAddress(context.remoteAddress)?.host ?? "", fault))
         context.fireErrorCaught(fault)
@@ -147,6 +147,7 @@ final class TLSHandler: ChannelDuplexHandler {
                 try open(session, context)
             }
             try deliver(session, context)
+            session.freeBuffers()
         } catch {
             fail(error, context)
         }
@@ -154,17 +155,21 @@ final class TLSHandler: ChannelDuplexHandler {
 
     /// Passes decrypted bytes to the next handler, one buffer at a time.
     private func deliver(_ session: TLSSession, _ context: ChannelHandlerContext) throws(TLSFault) {
-        while self.session != nil {
-            switch try session.peek() {
-            case .wantsInput: return
-            case .ended: return context.close(promise: nil)
-            case .done:
-                let allocator = context.channel.allocator
-                var plain =
-                    receiver?.buffer(allocator: allocator) ?? allocator.buffer(capacity: session.readableByteCount)
-                try session.read(into: &plain)
+        let allocator = context.channel.allocator
+        while self.session != nil, session.hasInput {
+            var plain = receiver?.buffer(allocator: allocator) ?? allocator.buffer(capacity: session.readableByteCount)
+            let heldByteCount = plain.readableBytes
+            let step = try session.read(into: &plain)
+            if plain.readableBytes > heldByteCount {
                 context.fireChannelRead(wrapInboundOut(plain))
                 context.fireChannelReadComplete()
+            } else {
+                receiver?.takeBack(plain)
+            }
+            switch step {
+            case .done: continue
+            case .wantsInput: return
+            case .ended: return context.close(promise: nil)
             }
         }
     }
@@ -192,7 +197,7 @@ final class TLSHandler: ChannelDuplexHandler {
                 if let receiver, session.output.readableBytes == 0 {
                     session.output = receiver.loop.outputBuffers.take()
                 }
-                let (sentByteCount, promise) = try output.encryptNext(in: session)
+                let (sentByteCount, promise) = try output.encryptNext(in: session, on: receiver?.loop)
                 byteCount += sentByteCount
                 if promise != nil || !output.isFlushed || session.output.readableBytes >= TLSOutput.pieceByteCount {
                     writeOutput(of: session, context, promise)
@@ -203,6 +208,7 @@ final class TLSHandler: ChannelDuplexHandler {
             isSending = false
             return fail(error, context)
         }
+        if byteCount > 0 { session.freeBuffers() }
         if byteCount >= Self.turnByteCount { context.eventLoop.assumeIsolated().execute { self.send(context) } }
         tellWritability(context)
     }

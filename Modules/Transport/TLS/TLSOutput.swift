@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 internal import NIOCore
-internal import Primitives
 
 /// What waits to be encrypted, in its order. Files stay files until the socket has room for more.
 struct TLSOutput {
@@ -29,8 +28,11 @@ struct TLSOutput {
 
     /// Encrypts some bytes of what comes next.
     ///
+    /// - Parameter loop: Lends the buffer that a file's bytes pass through; if nil, one is allocated.
     /// - Returns: How many, and the promise of a write that ends with them.
-    mutating func encryptNext(in session: TLSSession) throws(TLSFault) -> (Int, EventLoopPromise<Void>?) {
+    mutating func encryptNext(
+        in session: TLSSession, on loop: ShardLoop?
+    ) throws(TLSFault) -> (Int, EventLoopPromise<Void>?) {
         var data = items[items.startIndex].data
         let count = min(data.readableBytes, Self.pieceByteCount)
         switch data {
@@ -41,12 +43,11 @@ struct TLSOutput {
             }
             data = .byteBuffer(buffer)
         case .fileRegion(var file):
-            // Its bytes were in the page cache when they were given to send, so this seldom waits for the device.
-            let bytes = try? file.fileHandle.withUnsafeFileDescriptor { descriptor in
-                SharedBytes(ofFile: descriptor, at: Int64(file.readerIndex), count: count)
-            }
-            guard let bytes = bytes ?? nil else { throw .peer("the file ends before what is to be sent") }
-            try unsafe bytes.withUnsafeBytes { bytes throws(TLSFault) in unsafe try session.write(bytes) }
+            // The pool lends its most recently used buffer first, which is likely to be in the processor's cache.
+            var piece = loop?.outputBuffers.take() ?? ByteBuffer()
+            defer { loop?.outputBuffers.give(piece) }
+            guard piece.maybeAppend(count, of: file) else { throw .peer("the file ends before what is to be sent") }
+            try unsafe piece.withUnsafeReadableBytes { bytes throws(TLSFault) in unsafe try session.write(bytes) }
             file.moveReaderIndex(forwardBy: count)
             data = .fileRegion(file)
         }
@@ -62,5 +63,20 @@ struct TLSOutput {
     mutating func fail() {
         while let item = items.popFirst() { item.promise?.fail(ChannelError.ioOnClosedChannel) }
         byteCount = 0
+    }
+}
+
+extension ByteBuffer {
+    /// Appends the next `count` bytes of `file`; false if the file is too short or cannot be read.
+    ///
+    /// The bytes were in the page cache when they were given to send, so this seldom waits for the device.
+    fileprivate mutating func maybeAppend(_ count: Int, of file: FileRegion) -> Bool {
+        let appended = try? file.fileHandle.withUnsafeFileDescriptor { descriptor in
+            unsafe writeWithUnsafeMutableBytes(minimumWritableBytes: count) { room in
+                let target = unsafe UnsafeMutableRawBufferPointer(rebasing: room.prefix(count))
+                return unsafe target.fill(fromFile: descriptor, at: Int64(file.readerIndex))
+            }
+        }
+        return appended == count
     }
 }

@@ -28,7 +28,7 @@ internal import NIOCore
     /// Encrypted bytes to send to the socket.
     var output = ByteBuffer()
 
-    init(_ files: TLSFiles, role: TLSRole, clientCertificates: TLSSettings.ClientCertificates) {
+    init(_ files: TLSFiles, role: TLSRole, settings: TLSSettings) {
         let memory = UnsafeMutablePointer<myelin_tls_memory>.allocate(capacity: 1)
         unsafe memory.initialize(to: myelin_tls_memory())
         guard let session = unsafe SSL_new(files.context), unsafe myelin_tls_attach(session, memory) == 1 else {
@@ -39,7 +39,7 @@ internal import NIOCore
         switch role {
         case .server:
             let mode =
-                switch clientCertificates {
+                switch settings.clientCertificates {
                 case .none: SSL_VERIFY_NONE
                 case .requested: SSL_VERIFY_PEER
                 case .required: SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT
@@ -49,6 +49,7 @@ internal import NIOCore
         case .client(let serverName):
             unsafe SSL_set_verify(session, SSL_VERIFY_PEER, nil)
             expect(serverName)
+            if !settings.checksServerName { acceptAnyName() }
             unsafe SSL_set_connect_state(session)
         }
     }
@@ -69,6 +70,12 @@ internal import NIOCore
         precondition(isSet, "no host name: \(serverName)")
     }
 
+    /// Undoes the check of `expect`. The server still learns the name, by which it may choose its certificate.
+    private func acceptAnyName() {
+        unsafe SSL_set1_host(session, nil)
+        unsafe X509_VERIFY_PARAM_set1_ip(SSL_get0_param(session), nil, 0)
+    }
+
     // MARK: Bytes
 
     /// Goes on with the handshake.
@@ -76,29 +83,28 @@ internal import NIOCore
         try call(outputByteCount: Self.recordByteCount) { unsafe SSL_do_handshake(session) }
     }
 
-    /// Checks whether decrypted bytes can be read now.
-    func peek() throws(TLSFault) -> Step {
-        try call(outputByteCount: Self.overheadByteCount) {
-            var (first, count): (UInt8, Int) = (0, 0)
-            return unsafe SSL_peek_ex(session, &first, 1, &count)
-        }
-    }
+    /// Whether `read` has anything to work on.
+    var hasInput: Bool { unsafe input.readableBytes > 0 || SSL_pending(session) > 0 }
 
     /// An upper bound on the bytes that can be read now.
-    var readableByteCount: Int { unsafe Int(SSL_pending(session)) + input.readableBytes }
+    var readableByteCount: Int {
+        unsafe input.readableBytes + (myelin_tls_holds_record(session) == 1 ? Self.recordByteCount : 0)
+    }
 
-    /// Appends decrypted bytes to `buffer`, as many as fit.
-    func read(into buffer: inout ByteBuffer) throws(TLSFault) {
+    /// Appends decrypted bytes to `buffer`, as many as fit. Any result may come with new bytes.
+    ///
+    /// - Returns: `.done` if the buffer is full.
+    func read(into buffer: inout ByteBuffer) throws(TLSFault) -> Step {
         var step = Step.done
-        while step == .done, buffer.writableBytes > 0 {
-            unsafe try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: 0) { target throws(TLSFault) in
-                var count = 0
-                step = try call(outputByteCount: Self.overheadByteCount) {
-                    unsafe SSL_read_ex(session, target.baseAddress, target.count, &count)
-                }
-                return count
+        unsafe try buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: 0) { target throws(TLSFault) in
+            let start = unsafe target.baseAddress?.assumingMemoryBound(to: UInt8.self)
+            var count = 0
+            step = try call(outputByteCount: Self.overheadByteCount) {
+                unsafe myelin_tls_read(session, start, target.count, &count)
             }
+            return count
         }
+        return step
     }
 
     /// Encrypts `bytes`; at most some MiB, so that the room for them is bounded.
@@ -110,8 +116,12 @@ internal import NIOCore
             var count = 0
             return unsafe SSL_write_ex(session, bytes.baseAddress, bytes.count, &count)
         }
-        precondition(step == .done, "TLS took none of \(bytes.count) bytes")
+        // OpenSSL encrypts nothing while it waits for the rest of a handshake message, which a peer can start any time.
+        guard step == .done else { throw .peer("the peer left a handshake message unfinished") }
     }
+
+    /// Frees OpenSSL's two record buffers of 16 KiB unless they are in use, so that an idle connection stays small.
+    func freeBuffers() { unsafe myelin_tls_free_buffers(session) }
 
     /// Tells the peer that nothing more comes.
     func end() {
@@ -122,6 +132,7 @@ internal import NIOCore
 
     private func call(outputByteCount: Int, _ body: () -> Int32) throws(TLSFault) -> Step {
         while true {
+            // An error that other code left on this thread would make `SSL_get_error` report a failure.
             ERR_clear_error()
             let result = lend(outputByteCount: outputByteCount, body)
             switch unsafe SSL_get_error(session, result) {
